@@ -63,6 +63,7 @@ final class PackageTable {
         row("json", "text");
         row("jwt", "auth", "config", "disk", "json", "subject", "runtime");
         row("disk");
+        row("replication");
         row("lane", "message", "runtime");
         row("jetstream.model", "json", "subject", "runtime", "text");
         row("jetstream.rules", "jetstream.model", "json", "subject", "runtime", "text");

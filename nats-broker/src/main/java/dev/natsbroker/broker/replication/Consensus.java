@@ -1,0 +1,38 @@
+package dev.natsbroker.broker.replication;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** Opens this server's replicas of logs. Thread-safe. */
+public interface Consensus extends AutoCloseable {
+
+    /**
+     * This server's part in a group.
+     *
+     * @param group names the group among all groups of all clusters: letters, digits and hyphens
+     * @param directory holds the log and the votes, and nothing else
+     * @param founders the first members: the names of the servers, each with the id that its store had then
+     * @param isFounding whether this server is a founder and has never taken part; otherwise a replica without a sound log has forgotten its
+     *     promises, and neither votes nor counts before the leader has admitted it as a new member
+     * @param firstLeader the founder that stands for the first election without waiting
+     * @param checkpoint up to where the owner's files hold the log's effects
+     */
+    record Membership(
+            String group,
+            Path directory,
+            Map<String, String> founders,
+            boolean isFounding,
+            String firstLeader,
+            LogMark checkpoint) {}
+
+    /**
+     * Opens a replica, which is not {@linkplain ReplicatedLog#eligible eligible} at first. Waits for the device. The listener may be called
+     * before this returns.
+     */
+    ReplicatedLog open(Membership membership, ReplicatedLog.Listener listener) throws IOException;
+
+    /** Ends what the logs share, after they were closed. */
+    @Override
+    void close();
+}

@@ -1,0 +1,36 @@
+package dev.natsbroker.broker.replication;
+
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a replica knows of its group.
+ *
+ * @param term the present term
+ * @param leader the name of the server that leads, or null if none is known
+ * @param committed up to which index the log is committed
+ * @param voters the names of the servers that vote; this server is among them only if its present replica does
+ * @param followers how far the other voters are; only the leader knows
+ * @param trouble why this replica takes no part at the moment, with advice for the operator; null if it does
+ */
+public record GroupStatus(
+        long term,
+        @Nullable String leader,
+        long committed,
+        Set<String> voters,
+        List<Follower> followers,
+        @Nullable String trouble) {
+
+    /** Of a replica whose log is not open. */
+    public static final GroupStatus UNKNOWN = new GroupStatus(0, null, -1, Set.of(), List.of(), null);
+
+    /**
+     * Another voter as the leader sees it.
+     *
+     * @param server its name
+     * @param lag how many committed entries it lacks
+     * @param silentNanos the time since it answered last
+     */
+    public record Follower(String server, long lag, long silentNanos) {}
+}

@@ -1,0 +1,29 @@
+package dev.natsbroker.broker.replication;
+
+/**
+ * Carries messages of any size between the servers of one JetStream domain. A message arrives whole or not at all, and at most once.
+ * Thread-safe; nothing blocks. Topics consist of letters, digits and hyphens.
+ */
+public interface PeerNetwork {
+
+    /** Takes messages, on any thread. Must not block. */
+    @FunctionalInterface
+    interface Receiver {
+
+        /** Takes a message of the server named {@code from}, and may keep it. */
+        void receive(String from, byte[] message);
+    }
+
+    /** Sends a message, which the caller does not change afterwards, to another server. */
+    void send(String server, String topic, byte[] message);
+
+    /** Sends a message to all other servers, also to one that has the same name as this one. */
+    void broadcast(String topic, byte[] message);
+
+    /**
+     * Passes the messages of a topic to {@code receiver}.
+     *
+     * @return ends that
+     */
+    Runnable listen(String topic, Receiver receiver);
+}
