@@ -58,6 +58,8 @@
     <!-- The last release train for Spring Boot 4.1. -->
     <spring-cloud.version>2025.1.5</spring-cloud.version>
     <bcrypt.version>0.10.2</bcrypt.version>
+    <!-- RatisInternals names members of this version that are not public: read it before you raise this. -->
+    <ratis.version>3.3.0</ratis.version>
     <salty-coffee.version>1.1.1</salty-coffee.version>
     <!-- The version of the Boot BOM; named here because its exclusions are ours. -->
     <reactor-netty.version>1.3.9</reactor-netty.version>
@@ -204,6 +206,16 @@
         <groupId>software.pando.crypto</groupId>
         <artifactId>salty-coffee</artifactId>
         <version>${salty-coffee.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-server</artifactId>
+        <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-metrics-default</artifactId>
+        <version>${ratis.version}</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>

@@ -11,8 +11,12 @@ import org.slf4j.helpers.MessageFormatter;
 final class LibraryLogger extends LegacyAbstractLogger {
     private static final long serialVersionUID = 1L;
 
+    /** Ratis warns of what is normal in a cluster; the broker says in its own words what an operator has to know. */
+    private final boolean isForDebugging;
+
     LibraryLogger(String name) {
         this.name = name;
+        this.isForDebugging = name.startsWith("org.apache.ratis.");
     }
 
     @Override
@@ -61,7 +65,8 @@ final class LibraryLogger extends LegacyAbstractLogger {
         for (Throwable cause = throwable; cause != null; cause = cause.getCause()) {
             line.append(": ").append(cause);
         }
-        log.write(level == Level.ERROR ? ServerLog.Level.ERROR : ServerLog.Level.WARN, line.toString());
+        ServerLog.Level own = level == Level.ERROR ? ServerLog.Level.ERROR : ServerLog.Level.WARN;
+        log.write(isForDebugging ? ServerLog.Level.DEBUG : own, line.toString());
     }
 
     private String shortName() {

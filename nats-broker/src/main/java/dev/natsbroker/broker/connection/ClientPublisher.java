@@ -24,6 +24,9 @@ final class ClientPublisher implements MessageOrigin {
     private static final byte[] JETSTREAM_ACK = ascii("$JS.ACK.");
     private static final byte[] RAFT_GROUP = ascii("$NRG.");
 
+    /** Servers believe what reaches them here over a route, so not even a client of the system account may publish it. */
+    private static final byte[] REPLICATION = ascii("$NRG.JVM.");
+
     private final ClientConnection connection;
     private final Login login;
     private final ProtocolTrace trace;
@@ -94,6 +97,7 @@ final class ClientPublisher implements MessageOrigin {
 
     private boolean isReserved(byte[] subject, int offset, int length) {
         return startsWith(subject, offset, length, GATEWAY_REPLY)
+                || startsWith(subject, offset, length, REPLICATION)
                 || (startsWith(subject, offset, length, RAFT_GROUP)
                         && !login.account().isSystem());
     }
@@ -107,7 +111,8 @@ final class ClientPublisher implements MessageOrigin {
             return false;
         }
         return startsWith(bytes, offset, length, SERVICE_REPLY)
-                || (length > JETSTREAM_ACK.length && startsWith(bytes, offset, length, JETSTREAM_ACK))
+                || (length > JETSTREAM_ACK.length && startsWith(bytes, offset, length, JETSTREAM_ACK)
+                        || startsWith(bytes, offset, length, REPLICATION))
                 || (length > GATEWAY_REPLY.length && startsWith(bytes, offset, length, GATEWAY_REPLY));
     }
 

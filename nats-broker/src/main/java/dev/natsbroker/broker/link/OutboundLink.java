@@ -220,6 +220,11 @@ public final class OutboundLink implements BatchedOutput {
         return queue.pendingBytes();
     }
 
+    /** How much a sender that can wait may add now; the other half of {@code max_pending} is left to those that cannot. */
+    public long roomBytes() {
+        return limits.maxPending() / 2 - queue.pendingBytes();
+    }
+
     /** The number of messages sent. */
     public long messages() {
         return messages;

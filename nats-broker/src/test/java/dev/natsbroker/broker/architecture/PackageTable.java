@@ -63,7 +63,19 @@ final class PackageTable {
         row("json", "text");
         row("jwt", "auth", "config", "disk", "json", "subject", "runtime");
         row("disk");
-        row("replication");
+        row("replication", "runtime");
+        row(
+                "replication.network",
+                "replication",
+                "cluster",
+                "link",
+                "routing",
+                "account",
+                "message",
+                "subject",
+                "runtime");
+        row("replication.log", "replication", "disk", "runtime");
+        row("replication.ratis", "replication.log", "replication", "disk", "runtime");
         row("lane", "message", "runtime");
         row("jetstream.model", "json", "subject", "runtime", "text");
         row("jetstream.rules", "jetstream.model", "json", "subject", "runtime", "text");

@@ -4,11 +4,11 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.cluster.GatewayReplies;
 import dev.natsbroker.broker.cluster.PeerMessages;
 import dev.natsbroker.broker.cluster.RemoteInterest;
+import dev.natsbroker.broker.link.LinkedSink;
 import dev.natsbroker.broker.link.OutboundLink;
 import dev.natsbroker.broker.link.Staging;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
-import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.QueueNames;
@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** One account on the way to another cluster: takes messages for those who listen there. Owned by the connection's event loop, but for {@link #forward}. */
-final class GatewayLink implements LinkSink {
+final class GatewayLink implements LinkedSink {
     private static final long REPLY_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final byte[] SID = {'g'};
 
@@ -68,6 +68,11 @@ final class GatewayLink implements LinkSink {
     @Override
     public int rank() {
         return gateway.rank();
+    }
+
+    @Override
+    public OutboundLink link() {
+        return link;
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.account.InterestListener;
 import dev.natsbroker.broker.cluster.Announcer;
 import dev.natsbroker.broker.cluster.PeerMessages;
 import dev.natsbroker.broker.cluster.RemoteInterest;
+import dev.natsbroker.broker.link.LinkedSink;
 import dev.natsbroker.broker.link.OutboundLink;
 import dev.natsbroker.broker.link.Staging;
 import dev.natsbroker.broker.message.ConnectionKind;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * The account of a leaf node connection: takes messages for those who listen at the other end, brings those that come from there to their
  * receivers here, and tells the other server who listens here. Owned by the connection's event loop, but for {@link #forward}.
  */
-final class LeafLink implements LinkSink, Announcer.Writer {
+final class LeafLink implements LinkedSink, Announcer.Writer {
     private static final PeerMessages MESSAGES = PeerMessages.ofLeafNode();
     private static final String LOOP_DETECTION = "$LDS.";
 
@@ -98,6 +99,11 @@ final class LeafLink implements LinkSink, Announcer.Writer {
         }
         // What comes from elsewhere in this cluster goes to the hub by the server that it comes from.
         return from.kind() != ConnectionKind.ROUTE && from.kind() != ConnectionKind.GATEWAY && !from.isHub();
+    }
+
+    @Override
+    public OutboundLink link() {
+        return link;
     }
 
     @Override

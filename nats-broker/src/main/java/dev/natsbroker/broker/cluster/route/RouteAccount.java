@@ -7,11 +7,11 @@ import dev.natsbroker.broker.cluster.Announcer;
 import dev.natsbroker.broker.cluster.GatewayReplies;
 import dev.natsbroker.broker.cluster.PeerMessages;
 import dev.natsbroker.broker.cluster.RemoteInterest;
+import dev.natsbroker.broker.link.LinkedSink;
 import dev.natsbroker.broker.link.OutboundLink;
 import dev.natsbroker.broker.link.Staging;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
-import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.QueueNames;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * One account on one route: takes messages for those who listen on the other server, brings those that come from there to their receivers here, and
  * tells the other server who listens here. Owned by the route's event loop, but for {@link #forward}.
  */
-final class RouteAccount implements LinkSink, Announcer.Writer {
+final class RouteAccount implements LinkedSink, Announcer.Writer {
     private final Route route;
     private final OutboundLink link;
     private final Account account;
@@ -78,6 +78,11 @@ final class RouteAccount implements LinkSink, Announcer.Writer {
     public boolean takesFrom(MessageSource from, boolean directed) {
         // Each server of a cluster of leaf nodes is connected to the hub by itself.
         return (from.kind() != ConnectionKind.ROUTE || directed) && !from.isHub();
+    }
+
+    @Override
+    public OutboundLink link() {
+        return link;
     }
 
     @Override

@@ -1,0 +1,29 @@
+package dev.natsbroker.broker.replication.log;
+
+import dev.natsbroker.broker.replication.LogMark;
+import java.nio.ByteBuffer;
+
+/**
+ * An entry of a log.
+ *
+ * @param tag {@link #MEMBERS}, or whatever the proposer has chosen that is not negative
+ * @param data backed by an array; nobody changes it or moves its position
+ */
+public record Entry(long term, long index, int tag, ByteBuffer data) {
+
+    /** The tag of an entry that says who the members are. */
+    public static final int MEMBERS = -1;
+
+    /** The limit for the data of an entry. */
+    public static final int BYTES_MAX = 512 << 10;
+
+    /** The length of its data. */
+    public int length() {
+        return data.remaining();
+    }
+
+    /** Its place. */
+    public LogMark mark() {
+        return new LogMark(term, index);
+    }
+}

@@ -1,0 +1,91 @@
+package dev.natsbroker.broker.replication.log;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.replication.LogMark;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * The place of a replica's files.
+ *
+ * @param owner names the server and the group
+ * @param segmentBytes after how many bytes the next file of entries begins
+ */
+public record LogDirectory(Disk disk, Path path, String owner, int segmentBytes) {
+
+    /** Whether no replica has ever been here. */
+    public boolean isUnused() throws IOException {
+        return !hasLog() && !disk.exists(aside());
+    }
+
+    /** Whether there is a log, be it sound or not. */
+    public boolean hasLog() throws IOException {
+        return disk.exists(path.resolve(MemberNote.FILE))
+                || !Segment.list(disk, path).isEmpty();
+    }
+
+    /** Where {@link #setAside} puts the files. */
+    public Path aside() {
+        return path.resolve("damaged");
+    }
+
+    /** Makes an empty log. */
+    public void create(String incarnation) throws IOException {
+        createDurably(path.toAbsolutePath());
+        try (SyncedMark synced = new SyncedMark(disk, path)) {
+            synced.write(LogMark.START.index());
+            synced.force();
+        }
+        disk.syncDirectory(path);
+        new MemberNote(owner, incarnation, new Vote(0, ""), Base.START).write(disk, path);
+    }
+
+    private void createDurably(Path directory) throws IOException {
+        Path parent = requireNonNull(directory.getParent());
+        if (!disk.exists(parent)) {
+            createDurably(parent);
+        }
+        disk.createDirectories(directory);
+        disk.syncDirectory(parent);
+    }
+
+    /** Moves the files out of the way, in place of those that were set aside before. */
+    public void setAside() throws IOException {
+        createDurably(aside());
+        for (Path earlier : disk.list(aside())) {
+            disk.delete(earlier);
+        }
+        for (Path file : disk.list(path)) {
+            if (!disk.isDirectory(file)) {
+                disk.move(file, aside().resolve(file.getFileName()));
+            }
+        }
+        disk.syncDirectory(aside());
+        disk.syncDirectory(path);
+    }
+
+    /**
+     * Opens the log, without a tail that was torn before it was synced.
+     *
+     * @param indexMax later entries are dropped: after a failed sync the page cache may show what the device does not have
+     * @throws DamagedLogException if the files do not hold what was synced
+     */
+    public LogStore open(long indexMax) throws IOException {
+        MemberNote note = MemberNote.read(disk, path);
+        if (!note.owner().equals(owner)) {
+            throw new DamagedLogException("the log in " + path + " is that of " + note.owner() + ", not of " + owner);
+        }
+        LogScan scan = new LogScan(disk, path, note.base());
+        scan.run(indexMax);
+        Segments segments = new Segments(disk, path, segmentBytes, scan.segments());
+        try {
+            segments.continueAt(scan.outline().last().index() + 1);
+            return new LogStore(this, note, scan.outline(), segments, new SyncedMark(disk, path));
+        } catch (IOException e) {
+            segments.close();
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package dev.natsbroker.broker.replication.log;
+
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the files of a log when it is opened, and finds where it ends. Owned by the thread that opens. */
+final class LogScan {
+    private final Disk disk;
+    private final Path directory;
+    private final ByteBuffer window = ByteBuffer.allocate(Entry.BYTES_MAX + Segment.HEAD_BYTES);
+    private final List<Segment> segments = new ArrayList<>();
+    private Outline outline;
+
+    LogScan(Disk disk, Path directory, Base base) {
+        this.disk = disk;
+        this.directory = directory;
+        this.outline = Outline.of(base);
+    }
+
+    /** Reads up to the first flaw or {@code indexMax}; fails if less is there than was synced. */
+    void run(long indexMax) throws IOException {
+        long synced = SyncedMark.read(disk, directory);
+        findSegments();
+        for (int i = 0; i < segments.size(); i++) {
+            Segment segment = segments.get(i);
+            requireEntriesUpTo(segment.first() - 1);
+            read(segment, i + 1 < segments.size() ? segments.get(i + 1).first() - 1 : indexMax);
+        }
+        requireEntriesUpTo(synced);
+        if (!segments.isEmpty()) {
+            settle(segments.get(segments.size() - 1));
+        }
+    }
+
+    Outline outline() {
+        return outline;
+    }
+
+    List<Segment> segments() {
+        return segments;
+    }
+
+    private void findSegments() throws IOException {
+        for (Path path : disk.list(directory)) {
+            if (path.toString().endsWith(Segments.SPARE)) {
+                disk.delete(path);
+            }
+        }
+        for (Segment segment : Segment.list(disk, directory)) {
+            if (segment.first() > outline.base().index()) {
+                segments.add(segment);
+            } else {
+                disk.delete(segment.path());
+            }
+        }
+    }
+
+    private void requireEntriesUpTo(long index) throws DamagedLogException {
+        if (outline.last().index() < index) {
+            throw new DamagedLogException("the log in " + directory + " is readable up to entry "
+                    + outline.last().index() + ", but was synced up to " + index);
+        }
+    }
+
+    private void read(Segment segment, long indexMax) throws IOException {
+        try (DiskFile file = disk.openExisting(segment.path())) {
+            window.limit(0);
+            while (segment.next() <= indexMax) {
+                Entry entry = next(segment, file);
+                if (entry == null) {
+                    return;
+                }
+                segment.add(entry);
+                outline = outline.with(entry);
+            }
+        }
+    }
+
+    private @Nullable Entry next(Segment segment, DiskFile file) throws IOException {
+        Entry entry = segment.parse(window, segment.next());
+        if (entry != null) {
+            return entry;
+        }
+        file.read(window.clear(), segment.bytes());
+        return segment.parse(window.flip(), segment.next());
+    }
+
+    /** What a killed process has left in the page cache counts as durable from now on. */
+    private void settle(Segment last) throws IOException {
+        try (DiskFile file = disk.openExisting(last.path())) {
+            file.truncate(last.bytes());
+            file.force();
+        }
+    }
+}

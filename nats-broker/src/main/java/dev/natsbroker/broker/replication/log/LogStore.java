@@ -1,0 +1,212 @@
+package dev.natsbroker.broker.replication.log;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.natsbroker.broker.replication.ForgottenException;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The open log of a replica. Thread-safe, but only one thread at a time adds or drops entries at the end. Whatever may throw an {@link IOException}
+ * waits for the device. Once writing has failed the log can only be read and closed, because a second try that succeeds proves nothing.
+ */
+public final class LogStore implements AutoCloseable {
+    private static final int RECENT_BYTES = 4 << 20;
+
+    private interface Change {
+        void make() throws IOException;
+    }
+
+    private final LogDirectory directory;
+    private final Segments segments;
+    private final SyncedMark synced;
+    private final RecentEntries recent;
+    private final AtomicReference<Outline> outline;
+
+    /** For the note and the beginning of the log; taken before {@link #endLock}. */
+    private final ReentrantLock noteLock = new ReentrantLock();
+
+    private final ReentrantLock endLock = new ReentrantLock();
+    private volatile MemberNote note;
+    private volatile long durable;
+    private volatile @Nullable IOException refusal;
+
+    LogStore(LogDirectory directory, MemberNote note, Outline found, Segments segments, SyncedMark synced) {
+        this.directory = directory;
+        this.note = note;
+        this.outline = new AtomicReference<>(found);
+        this.segments = segments;
+        this.synced = synced;
+        this.durable = found.last().index();
+        this.recent = new RecentEntries(durable + 1);
+    }
+
+    /** Tells this replica from those that the server had before. */
+    public String incarnation() {
+        return note.incarnation();
+    }
+
+    /** What the log holds now. */
+    public Outline outline() {
+        return requireNonNull(outline.get());
+    }
+
+    /** Up to which index the device has the entries. */
+    public long durable() {
+        return durable;
+    }
+
+    /** The latest vote. */
+    public Vote vote() {
+        return note.vote();
+    }
+
+    /** Makes a vote durable, unless one of a later term has overtaken it. */
+    public void vote(Vote vote) throws IOException {
+        change(noteLock, () -> {
+            if (vote.term() >= vote().term() && !vote.equals(vote())) {
+                write(note.with(vote));
+            }
+        });
+    }
+
+    /** Adds an entry in memory; {@link #sync} writes it. */
+    public void append(Entry entry) {
+        recent.add(entry);
+        outline.updateAndGet(before -> before.with(entry));
+    }
+
+    /** Makes entries durable: all that wait, or as many as a file takes. */
+    public void sync() throws IOException {
+        change(endLock, () -> {
+            List<Entry> entries = recent.read(durable + 1, outline().last().index(), directory.segmentBytes());
+            if (!entries.isEmpty()) {
+                segments.append(entries);
+                durable = entries.get(entries.size() - 1).index();
+                synced.write(durable);
+                recent.shrink(RECENT_BYTES, durable);
+            }
+        });
+    }
+
+    /** Makes it durable how far the log is synced, and frees the memory of a log that is idle. */
+    public void settle(boolean isIdle) throws IOException {
+        change(endLock, () -> {
+            synced.force();
+            recent.shrink(isIdle ? 0 : RECENT_BYTES, durable);
+        });
+    }
+
+    /** The entries {@code from} to {@code to} until they have {@code bytesMax}; none if the first is not in memory. */
+    public List<Entry> recent(long from, long to, int bytesMax) {
+        return recent.read(from, to, bytesMax);
+    }
+
+    /**
+     * The entry {@code from}, and perhaps more up to {@code to} and about {@code bytesMax}.
+     *
+     * @throws ForgottenException if the log begins later
+     */
+    public List<Entry> read(long from, long to, int bytesMax) throws IOException {
+        List<Entry> entries = recent(from, to, bytesMax);
+        try {
+            return entries.isEmpty() ? segments.read(from, Math.min(to, durable), bytesMax) : entries;
+        } catch (IOException e) {
+            long base = outline().base().index();
+            if (from <= base) {
+                throw new ForgottenException(base);
+            }
+            throw e;
+        }
+    }
+
+    /** Durably drops the entries from {@code index} on. */
+    public void truncate(long index) throws IOException {
+        changeBothEnds(() -> {
+            while (durable < index - 1) {
+                sync();
+            }
+            outline.updateAndGet(before -> before.upTo(index - 1));
+            continueAfter(index - 1);
+        });
+    }
+
+    /** Drops all entries, and goes on after a base that the log does not lead through. */
+    public void restartAfter(Base base) throws IOException {
+        changeBothEnds(() -> {
+            if (outline().last().index() >= base.index()) {
+                truncate(base.index()); // or a crash could leave them behind the new base
+            }
+            write(note.with(base));
+            outline.set(Outline.of(base));
+            continueAfter(base.index());
+            segments.forget(base.index());
+        });
+    }
+
+    private void continueAfter(long index) throws IOException {
+        synced.write(index);
+        synced.force();
+        durable = index;
+        recent.restartAt(index + 1);
+        segments.continueAt(index + 1);
+    }
+
+    /** Forgets the files that lie more than {@code tailBytes} before the committed entry {@code index}. */
+    public void forget(long index, long tailBytes) throws IOException {
+        change(noteLock, () -> {
+            long last = segments.dispensable(index, tailBytes);
+            if (last > outline().base().index()) {
+                Base base = outline().baseAt(last);
+                write(note.with(base));
+                outline.updateAndGet(before -> before.after(base));
+                segments.forget(last);
+            }
+        });
+    }
+
+    private void write(MemberNote changed) throws IOException {
+        changed.write(directory.disk(), directory.path());
+        note = changed;
+    }
+
+    private void changeBothEnds(Change change) throws IOException {
+        change(noteLock, () -> change(endLock, change));
+    }
+
+    private void change(ReentrantLock lock, Change change) throws IOException {
+        lock.lock();
+        try {
+            IOException earlier = refusal;
+            if (earlier != null) {
+                throw earlier;
+            }
+            change.make();
+        } catch (IOException e) {
+            refusal = e;
+            throw e;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Ends writing; what is durable can still be read. */
+    @Override
+    public void close() throws IOException {
+        noteLock.lock();
+        endLock.lock();
+        try (segments;
+                synced) {
+            if (refusal == null) {
+                refusal = new IOException("The log in " + directory.path() + " is closed");
+                synced.force();
+            }
+        } finally {
+            endLock.unlock();
+            noteLock.unlock();
+        }
+    }
+}

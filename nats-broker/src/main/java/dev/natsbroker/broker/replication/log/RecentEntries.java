@@ -1,0 +1,57 @@
+package dev.natsbroker.broker.replication.log;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The end of a log in memory: all that is not durable yet, and some more for readers that keep up. Thread-safe. */
+final class RecentEntries {
+    /** What an entry takes beside its data, with the message that it came in. */
+    private static final int OVERHEAD_BYTES = 512;
+
+    private final Map<Long, Entry> byIndex = new ConcurrentHashMap<>();
+    private final AtomicLong bytes = new AtomicLong();
+    private long first;
+
+    RecentEntries(long first) {
+        this.first = first;
+    }
+
+    void add(Entry entry) {
+        byIndex.put(entry.index(), entry);
+        bytes.addAndGet(entry.length() + OVERHEAD_BYTES);
+    }
+
+    /** The entries {@code from} to {@code to} until they have {@code bytesMax}; none if the first is not here. */
+    List<Entry> read(long from, long to, int bytesMax) {
+        List<Entry> entries = new ArrayList<>();
+        long taken = 0;
+        for (long index = from; index <= to && (index == from || taken < bytesMax); index++) {
+            Entry entry = byIndex.get(index);
+            if (entry == null) {
+                break;
+            }
+            entries.add(entry);
+            taken += entry.length() + Segment.HEAD_BYTES;
+        }
+        return entries;
+    }
+
+    /** Only for whoever writes the log. */
+    void shrink(int bytesMax, long durable) {
+        while (first <= durable && bytes.get() > bytesMax) {
+            bytes.addAndGet(-requireNonNull(byIndex.remove(first++)).length() - OVERHEAD_BYTES);
+        }
+    }
+
+    /** Only for whoever writes the log, while nothing is added. */
+    void restartAt(long index) {
+        byIndex.clear();
+        bytes.set(0);
+        first = index;
+    }
+}

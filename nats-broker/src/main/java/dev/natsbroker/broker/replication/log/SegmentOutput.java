@@ -1,0 +1,78 @@
+package dev.natsbroker.broker.replication.log;
+
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+
+/** Appends to the file of a segment in whole pages, past the page cache where that is offered. Owned by whoever writes the log. */
+final class SegmentOutput implements AutoCloseable {
+    private static final int PAGE_BYTES = 4096;
+    private static final int BUFFER_BYTES = 512 << 10;
+    private static final int SMALL_WRITE_BYTES = 64 << 10;
+    private static final byte[] ZEROS = new byte[PAGE_BYTES];
+
+    private final DiskFile file;
+    private final ByteBuffer buffer;
+    private long bufferStart;
+    private long fileBytes;
+
+    /** @param buffer of {@link #newBuffer}; it serves one output after the other */
+    SegmentOutput(Disk disk, Path path, ByteBuffer buffer) throws IOException {
+        try (DiskFile made = disk.open(path)) {
+            this.fileBytes = made.size();
+        }
+        DiskFile uncached = disk.openUncached(path, PAGE_BYTES);
+        this.file = uncached == null ? disk.openExisting(path) : uncached;
+        this.buffer = buffer.clear();
+    }
+
+    static ByteBuffer newBuffer() {
+        return ByteBuffer.allocateDirect(BUFFER_BYTES + PAGE_BYTES).alignedSlice(PAGE_BYTES);
+    }
+
+    void put(ByteBuffer bytes) throws IOException {
+        int at = bytes.position();
+        while (at < bytes.limit()) {
+            int length = Math.min(bytes.limit() - at, buffer.remaining());
+            buffer.put(bytes.array(), bytes.arrayOffset() + at, length);
+            at += length;
+            if (!buffer.hasRemaining()) {
+                write();
+            }
+        }
+    }
+
+    void sync() throws IOException {
+        write();
+        file.force();
+    }
+
+    /** The last page stays in the buffer if it is not full, and is written again with what follows. */
+    private void write() throws IOException {
+        int length = buffer.position();
+        buffer.put(ZEROS, 0, -length & (PAGE_BYTES - 1));
+        if (length < SMALL_WRITE_BYTES && bufferStart + length > fileBytes) {
+            addZerosAhead();
+        }
+        file.write(buffer.flip(), bufferStart);
+        fileBytes = Math.max(fileBytes, bufferStart + buffer.limit());
+        int wholePages = length & -PAGE_BYTES;
+        buffer.limit(length).position(wholePages).compact();
+        bufferStart += wholePages;
+    }
+
+    /** The sync of a file that grows also waits for the file system's journal; so small writes make it grow seldom. */
+    private void addZerosAhead() {
+        long end = Math.min(buffer.capacity(), SMALL_WRITE_BYTES + fileBytes);
+        while (buffer.position() < end) {
+            buffer.put(ZEROS);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

@@ -1,0 +1,8 @@
+package dev.natsbroker.broker.replication.log;
+
+/**
+ * The latest term that a replica has seen.
+ *
+ * @param candidate for whom it has voted in that term; empty for nobody
+ */
+public record Vote(long term, String candidate) {}

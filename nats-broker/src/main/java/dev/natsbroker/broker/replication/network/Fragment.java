@@ -1,0 +1,52 @@
+package dev.natsbroker.broker.replication.network;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+
+/**
+ * The head of a piece of a message.
+ *
+ * @param from the name of the server that sends
+ * @param channel tells the outboxes of all servers and their runs apart; each sends one message after the other
+ * @param number counts the messages of the channel
+ * @param total the length of the whole message
+ * @param offset where in it this piece begins
+ */
+record Fragment(String from, long channel, int number, int total, int offset) {
+    private static final byte VERSION = 1;
+    private static final int FIXED_BYTES = 1 + Character.BYTES + Long.BYTES + 3 * Integer.BYTES;
+
+    byte[] toBytes() {
+        byte[] name = from.getBytes(UTF_8);
+        ByteBuffer head = ByteBuffer.allocate(FIXED_BYTES + name.length);
+        head.put(VERSION).putChar((char) name.length).put(name);
+        return head.putLong(channel).putInt(number).putInt(total).putInt(offset).array();
+    }
+
+    /**
+     * Reads the head, so that the piece remains in {@code bytes}.
+     *
+     * @throws IllegalArgumentException says what is wrong with it
+     */
+    static Fragment read(ByteBuffer bytes) {
+        try {
+            byte version = bytes.get();
+            if (version != VERSION) {
+                throw new IllegalArgumentException("its version is " + version + ", this server speaks " + VERSION);
+            }
+            byte[] name = new byte[bytes.getChar()];
+            bytes.get(name);
+            Fragment head = new Fragment(
+                    new String(name, UTF_8), bytes.getLong(), bytes.getInt(), bytes.getInt(), bytes.getInt());
+            if (head.offset < 0 || (long) head.offset + bytes.remaining() > head.total) {
+                throw new IllegalArgumentException(
+                        "its piece at " + head.offset + " does not fit into its length of " + head.total);
+            }
+            return head;
+        } catch (BufferUnderflowException e) {
+            throw new IllegalArgumentException("its head is cut off", e);
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package dev.natsbroker.broker.replication.network;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.message.MessageSource;
+import dev.natsbroker.broker.message.OutboundMessage;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** What waits for one address, and leaves in pieces as fast as the link takes them. Any thread adds; one event loop at a time empties it. */
+final class Outbox {
+
+    /** What the outboxes of a server share. */
+    record Sender(String name, Account account, MessageSource source, LoopContext firstLoop, AtomicLong channels) {}
+
+    private record Waiting(byte[] subject, byte[] message) {}
+
+    /** Routes and gateways do not apply {@code max_payload}. Small pieces mostly lie whole in one read, which saves the receiver a copy. */
+    private static final int PIECE_BYTES = 30 << 10;
+
+    private static final int TURN_BYTES = 1 << 20;
+    private static final int WAITING_BYTES_MAX = 64 << 20;
+
+    private final Sender sender;
+    private final String address;
+    private final long channel;
+    private final Ways ways;
+    private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
+    private final AtomicLong waitingBytes = new AtomicLong();
+    private final AtomicBoolean isServed = new AtomicBoolean();
+    private final OutboundMessage outbound = new OutboundMessage();
+    private LoopContext loop;
+    private int number;
+    private int offset;
+
+    Outbox(Sender sender, String address) {
+        this.sender = sender;
+        this.address = address;
+        this.channel = sender.channels().incrementAndGet();
+        this.ways = new Ways(sender.account().interest(), address);
+        this.loop = sender.firstLoop();
+    }
+
+    /** Drops the message if the server has not taken much that was sent before. */
+    void add(String topic, byte[] message) {
+        if (waitingBytes.get() < WAITING_BYTES_MAX) {
+            waitingBytes.addAndGet(message.length);
+            waiting.add(new Waiting((address + topic).getBytes(US_ASCII), message));
+            callLoop();
+        }
+    }
+
+    private void callLoop() {
+        if (!waiting.isEmpty() && isServed.compareAndSet(false, true)) {
+            loop.tryExecute(this::serve);
+        }
+    }
+
+    private void serve() {
+        loop = ways.loopOr(loop);
+        if (!loop.isCurrent()) {
+            loop.tryExecute(this::serve);
+            return;
+        }
+        long room = Math.min(ways.roomBytes(), TURN_BYTES);
+        if (room <= 0) {
+            loop.schedule(this::serve, 1, TimeUnit.MILLISECONDS);
+        } else if (publish((int) room)) {
+            isServed.set(false);
+            callLoop();
+        } else {
+            loop.executeNext(this::serve);
+        }
+    }
+
+    /** Returns whether the room was enough for everything. */
+    private boolean publish(int room) {
+        int left = room;
+        while (left > 0 && !waiting.isEmpty()) {
+            left -= publishPiece(waiting.element(), Math.min(left, PIECE_BYTES));
+        }
+        loop.flush();
+        loop.batch().takeStallNanos(); // not for the next client of this loop to sit out
+        return left > 0;
+    }
+
+    private int publishPiece(Waiting next, int bytesMax) {
+        byte[] message = next.message();
+        byte[] head = new Fragment(sender.name(), channel, number, message.length, offset).toBytes();
+        int length = Math.min(bytesMax, message.length - offset);
+        outbound.to(next.subject()).openBody(0, head.length + length);
+        outbound.put(head).put(message, offset, length).close();
+        loop.router().publish(outbound.view(), loop.router().cacheOf(sender.account()), sender.source());
+        offset += length;
+        if (offset == message.length) {
+            waiting.remove();
+            waitingBytes.addAndGet(-message.length);
+            number++;
+            offset = 0;
+        }
+        return next.subject().length + head.length + length;
+    }
+}

@@ -1,0 +1,86 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.log.Entry;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+
+/**
+ * Entries of the leader for a follower; without any, a heartbeat.
+ *
+ * @param call counts the requests, so that stale answers are known
+ * @param previous the entry before the first one
+ * @param acknowledged what the follower has told this leader that it has on disk
+ * @param isVoter false while the follower catches up before it is admitted
+ */
+record Append(
+        long term,
+        long call,
+        long committed,
+        LogMark previous,
+        LogMark acknowledged,
+        boolean isVoter,
+        List<Entry> entries) {
+    private static final int HEAD_BYTES = 7 * Long.BYTES + 1;
+    private static final int ENTRY_HEAD_BYTES = Long.BYTES + 2 * Integer.BYTES;
+
+    int length() {
+        int length = HEAD_BYTES;
+        for (Entry entry : entries) {
+            length += ENTRY_HEAD_BYTES + entry.length();
+        }
+        return length;
+    }
+
+    void write(ByteBuffer bytes) {
+        bytes.putLong(term).putLong(call).putLong(committed);
+        bytes.putLong(previous.term()).putLong(previous.index());
+        bytes.putLong(acknowledged.term()).putLong(acknowledged.index()).put((byte) (isVoter ? 1 : 0));
+        for (Entry entry : entries) {
+            bytes.putLong(entry.term()).putInt(entry.tag()).putInt(entry.length());
+            bytes.put(entry.data().duplicate());
+        }
+    }
+
+    static Append read(ByteBuffer bytes) {
+        Append append = new Append(
+                bytes.getLong(),
+                bytes.getLong(),
+                bytes.getLong(),
+                readMark(bytes),
+                readMark(bytes),
+                bytes.get() != 0,
+                new ArrayList<>());
+        for (long index = append.previous.index() + 1; bytes.hasRemaining(); index++) {
+            append.entries.add(new Entry(bytes.getLong(), index, bytes.getInt(), readData(bytes)));
+        }
+        return append;
+    }
+
+    private static LogMark readMark(ByteBuffer bytes) {
+        return new LogMark(bytes.getLong(), bytes.getLong());
+    }
+
+    private static ByteBuffer readData(ByteBuffer bytes) {
+        int length = Objects.checkIndex(bytes.getInt(), Entry.BYTES_MAX + 1);
+        ByteBuffer data = bytes.slice(bytes.position(), length);
+        bytes.position(bytes.position() + length);
+        return data;
+    }
+
+    /** Always with a previous entry: without one Ratis would take its entry 0 for checked. */
+    AppendEntriesRequestProto toProto(RaftRpcRequestProto address) {
+        var proto = AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(address)
+                .setLeaderTerm(term)
+                .setLeaderCommit(committed)
+                .setPreviousLog(Protos.of(previous))
+                .setInitializing(!isVoter);
+        entries.forEach(entry -> proto.addEntries(Protos.of(entry)));
+        return proto.build();
+    }
+}

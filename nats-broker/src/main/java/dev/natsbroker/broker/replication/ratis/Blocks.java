@@ -1,0 +1,95 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import dev.natsbroker.broker.replication.CommittedBlocks;
+import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.log.Entry;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Blocks as entries, and back. A large block takes several entries in a row. The tag of each says how many follow, and whether it is the
+ * first; a block that its term did not see completed is skipped by everybody.
+ */
+final class Blocks {
+    private static final int CONTINUATION = 1;
+
+    /** Gives entries from {@code from} on; none if they are not at hand. */
+    interface Source {
+        List<Entry> read(long from, long to, int bytesMax) throws IOException;
+    }
+
+    private Blocks() {}
+
+    static List<Entry> split(long term, long firstIndex, byte[] block) {
+        int count = (block.length - 1) / Entry.BYTES_MAX + 1;
+        List<Entry> entries = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            int offset = i * Entry.BYTES_MAX;
+            int tag = (count - 1 - i) << 1 | (i > 0 ? CONTINUATION : 0);
+            entries.add(new Entry(
+                    term,
+                    firstIndex + i,
+                    tag,
+                    ByteBuffer.wrap(block, offset, Math.min(Entry.BYTES_MAX, block.length - offset))));
+        }
+        return entries;
+    }
+
+    /** See {@link ReplicatedLog#read}; null if {@code source} does not have the entries at hand. */
+    static @Nullable CommittedBlocks read(Source source, LogMark after, long committed, int bytesMax)
+            throws IOException {
+        Joiner joiner = new Joiner(after);
+        long next = after.index() + 1;
+        while (next <= committed && (joiner.blocks.isEmpty() || joiner.bytes < bytesMax)) {
+            List<Entry> entries = source.read(next, committed, (int) (bytesMax - joiner.bytes));
+            if (entries.isEmpty()) {
+                return null;
+            }
+            entries.forEach(joiner::add);
+            next += entries.size();
+        }
+        return new CommittedBlocks(joiner.blocks, joiner.end);
+    }
+
+    private static final class Joiner {
+        final List<ByteBuffer> blocks = new ArrayList<>();
+        final List<Entry> parts = new ArrayList<>();
+        LogMark end;
+        long bytes;
+
+        Joiner(LogMark start) {
+            this.end = start;
+        }
+
+        void add(Entry entry) {
+            if (entry.tag() == Entry.MEMBERS) {
+                parts.clear(); // each term begins with such an entry, and none stands within a block
+            } else if ((entry.tag() & CONTINUATION) == 0 || !parts.isEmpty()) {
+                parts.add(entry);
+                if (entry.tag() >> 1 == 0) {
+                    complete();
+                }
+            }
+            if (parts.isEmpty()) {
+                end = entry.mark();
+            }
+        }
+
+        private void complete() {
+            ByteBuffer block = parts.size() == 1 ? parts.get(0).data().slice() : joined();
+            blocks.add(block);
+            bytes += block.remaining();
+            parts.clear();
+        }
+
+        private ByteBuffer joined() {
+            ByteBuffer block =
+                    ByteBuffer.allocate(parts.stream().mapToInt(Entry::length).sum());
+            parts.forEach(part -> block.put(part.data().duplicate()));
+            return block.flip();
+        }
+    }
+}

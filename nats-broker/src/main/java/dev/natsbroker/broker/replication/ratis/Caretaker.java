@@ -1,0 +1,201 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.natsbroker.broker.disk.DiskFullException;
+import dev.natsbroker.broker.replication.GroupStatus;
+import dev.natsbroker.broker.replication.log.Base;
+import dev.natsbroker.broker.replication.log.DamagedLogException;
+import dev.natsbroker.broker.replication.log.LogDirectory;
+import dev.natsbroker.broker.replication.log.LogStore;
+import dev.natsbroker.broker.runtime.ServerLog;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps an engine running: opens the log, sets a damaged one aside, and tries again after a failure. Owned by the worker; any thread may ask. */
+final class Caretaker implements Engine.Keeper {
+    private static final int RETRY_TICKS_MIN = 10;
+    private static final int RETRY_TICKS_MAX = 300;
+
+    private final Seat seat;
+    private final ServerLog log;
+    private final LogDirectory directory;
+    private volatile @Nullable Engine engine;
+    private volatile @Nullable LogStore store;
+    private volatile @Nullable String trouble;
+    private @Nullable DamagedLogException damage;
+    private boolean mayFound;
+    private boolean isClosed;
+    private int retryTicks = RETRY_TICKS_MIN;
+    private long failedAtIndex;
+
+    Caretaker(Seat seat) {
+        Host host = seat.host;
+        String owner = "server '" + host.name() + "' in group '" + seat.membership.group() + "'";
+        this.seat = seat;
+        this.log = host.log();
+        this.directory = new LogDirectory(
+                host.disk(), seat.membership.directory(), owner, host.tuning().segmentBytes());
+        this.mayFound = seat.membership.isFounding();
+    }
+
+    @Nullable
+    Engine engine() {
+        return engine;
+    }
+
+    /** The log that was opened last, which can be read even while the replica is out. */
+    @Nullable
+    LogStore store() {
+        return store;
+    }
+
+    GroupStatus status() {
+        Engine running = engine;
+        if (running != null) {
+            return running.status();
+        }
+        LogStore last = store;
+        return new GroupStatus(
+                last == null ? 0 : last.vote().term(), null, seat.events.committed(), Set.of(), List.of(), trouble);
+    }
+
+    /** A full disk does not keep a server from starting. */
+    void open() throws IOException {
+        try {
+            start();
+        } catch (DiskFullException e) {
+            failed(e);
+        }
+    }
+
+    void close() {
+        isClosed = true;
+        stop();
+    }
+
+    private void start() throws IOException {
+        LogStore opened = openLog();
+        store = opened;
+        mayFound = false;
+        RaftStorage scratch = RatisSettings.emptyStorage(directory.path());
+        Engine started = new Engine(seat, opened, this);
+        engine = started;
+        started.start(scratch);
+    }
+
+    private LogStore openLog() throws IOException {
+        LogStore before = store;
+        if (damage == null && directory.hasLog()) {
+            try {
+                return directory.open(before == null ? Long.MAX_VALUE : before.durable());
+            } catch (DamagedLogException e) {
+                damage = e;
+            }
+        }
+        seat.events.logLost();
+        store = null;
+        if (damage != null) {
+            setAside(damage);
+        }
+        String founder =
+                mayFound && directory.isUnused() ? seat.membership.founders().get(seat.host.name()) : null;
+        directory.create(
+                founder != null ? founder : Long.toHexString(UUID.randomUUID().getLeastSignificantBits()));
+        return directory.open(Long.MAX_VALUE);
+    }
+
+    private void setAside(DamagedLogException finding) throws IOException {
+        directory.setAside();
+        damage = null;
+        log.warn(seat.line("cannot trust its log: " + finding.getMessage()
+                + ". This server joins again as a new member. Check the disk; " + directory.aside()
+                + " can be deleted once it is admitted"));
+    }
+
+    @Override
+    public void restartAfter(Base base) {
+        try {
+            stopEngine();
+            requireNonNull(store).restartAfter(base);
+            stop();
+            start();
+        } catch (IOException | RuntimeException e) {
+            failed(e);
+        }
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+        if (isClosed) {
+            return;
+        }
+        if (cause instanceof DamagedLogException finding) {
+            damage = finding;
+        } else {
+            report(cause);
+        }
+        stop();
+        boolean hasProgressed = seat.events.committed() != failedAtIndex;
+        failedAtIndex = seat.events.committed();
+        retryTicks = hasProgressed ? RETRY_TICKS_MIN : Math.min(2 * retryTicks, RETRY_TICKS_MAX);
+        retryAfter(cause instanceof DamagedLogException ? 1 : retryTicks);
+    }
+
+    private void report(Throwable cause) {
+        String advice = cause instanceof DiskFullException
+                ? "Free some space"
+                : cause instanceof IOException ? "Check the disk" : "Please report this";
+        String line = seat.line(
+                "goes on without this server: " + cause + ". " + advice + "; the server tries again by itself");
+        if (trouble == null) {
+            log.error(line);
+        }
+        trouble = line;
+    }
+
+    private void retryAfter(int ticks) {
+        seat.worker.schedule(this::retry, seat.host.tuning().nanos(ticks), TimeUnit.NANOSECONDS);
+    }
+
+    private void retry() {
+        if (isClosed) {
+            return;
+        }
+        try {
+            if (trouble != null && directory.disk().usableBytes(directory.path()) < directory.segmentBytes()) {
+                retryAfter(RETRY_TICKS_MIN);
+                return;
+            }
+            start();
+            if (trouble != null) {
+                trouble = null;
+                log.info(seat.line("has this server back"));
+            }
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            failed(e);
+        }
+    }
+
+    private void stopEngine() throws IOException {
+        Engine running = engine;
+        engine = null;
+        if (running != null) {
+            running.close();
+        }
+    }
+
+    @SuppressWarnings("try") // the store is closed even if the engine fails to
+    private void stop() {
+        try (LogStore unused = store) {
+            stopEngine();
+        } catch (IOException | RuntimeException e) {
+            log.warn(seat.line("could not close its log in " + directory.path() + ": " + e + ". Check the disk"));
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+
+/** What a replica does while it leads. Owned by the worker; Ratis adds and removes the feeds. */
+final class Leadership {
+    private static final int QUORUM_TICKS = 15;
+
+    /** For so long a commit may wait for entries that take the news along. */
+    private static final long TELL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private final Engine engine;
+    private final Events events;
+    private final List<Feed> feeds = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean willTell = new AtomicBoolean();
+    private long calls;
+
+    Leadership(Engine engine) {
+        this.engine = engine;
+        this.events = engine.seat.events;
+    }
+
+    void add(Feed feed) {
+        feeds.add(feed);
+    }
+
+    void remove(Feed feed) {
+        feeds.remove(feed);
+    }
+
+    Stream<Feed> voters() {
+        return feeds.stream().filter(Feed::isVoter);
+    }
+
+    Optional<Feed> voterOn(String server) {
+        return voters().filter(feed -> Peers.serverOf(feed.id()).equals(server)).findAny();
+    }
+
+    long nextCall() {
+        return ++calls;
+    }
+
+    /** Tells the owner that it leads, once the first entry of the term is committed. */
+    void announce() {
+        engine.internals.locked(() -> {
+            long term = engine.info().getCurrentTerm();
+            if (engine.info().isLeaderReady() && engine.seat.isEligible && !events.leads(term)) {
+                events.leading(term);
+            }
+        });
+    }
+
+    /** Straight into the log: Ratis's way for clients knows no terms, and keeps a reply for each request. */
+    void propose(long term, byte[] block) throws IOException {
+        engine.internals.locked(() -> {
+            if (events.leads(term) && engine.info().isLeader()) {
+                Blocks.split(term, engine.store.outline().last().index() + 1, block)
+                        .forEach(engine.store::append);
+                events.proposed(engine.store.outline().last());
+            }
+        });
+        for (Feed feed : feeds) {
+            feed.sendEntries();
+        }
+        engine.syncer.wake();
+    }
+
+    void answered(RaftPeerId follower, Appended answer) throws IOException {
+        for (Feed feed : feeds) {
+            if (feed.id().equals(follower)) {
+                feed.answered(answer);
+            }
+        }
+    }
+
+    /** Lets the followers know of a commit, or of an entry that Ratis has appended. For any thread. */
+    void tellSoon() {
+        if (willTell.compareAndSet(false, true)) {
+            long committed = events.committed();
+            engine.schedule(() -> tell(committed), TELL_NANOS);
+        }
+    }
+
+    private void tell(long committed) throws IOException {
+        willTell.set(false);
+        for (Feed feed : feeds) {
+            feed.sendEntries();
+            feed.tellCommitted(committed);
+        }
+        if (events.committed() > committed && !feeds.isEmpty()) {
+            tellSoon();
+        }
+        engine.succession.advance();
+    }
+
+    void tick() {
+        feeds.forEach(Feed::tick);
+        if (engine.info().isLeader()) {
+            announce();
+            engine.internals.locked(this::checkQuorum);
+        }
+    }
+
+    /** Ratis checks only when nothing else happens, and a minority that answers keeps it busy. */
+    private void checkQuorum() {
+        RaftConfiguration members = engine.division.getRaftConf();
+        if (engine.info().isLeader()
+                && !(hearsMost(members.getCurrentPeers()) && hearsMost(members.getPreviousPeers()))) {
+            engine.internals.stepDown();
+        }
+    }
+
+    private boolean hearsMost(Collection<RaftPeer> members) {
+        int silent = 0;
+        for (Feed feed : feeds) {
+            silent += feed.silentTicks() >= QUORUM_TICKS && Peers.idsOf(members).contains(feed.id()) ? 1 : 0;
+        }
+        return silent == 0 || 2 * silent < members.size();
+    }
+}

@@ -1,0 +1,54 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import java.nio.ByteBuffer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+
+/**
+ * A message between two members.
+ *
+ * @param to the member that is meant: another incarnation on the same server must not answer for it
+ * @param body what follows the head
+ */
+record Packet(Kind kind, RaftPeerId from, RaftPeerId to, ByteBuffer body) {
+
+    /** The order is a part of the protocol. */
+    enum Kind {
+        /** An {@link Append}. */
+        APPEND,
+        /** An {@link Appended}. */
+        APPENDED,
+        /** Ratis's request for a vote. */
+        VOTE,
+        /** Its answer. */
+        VOTED,
+        /** Ratis's request to stand for an election at once. */
+        TAKE_OVER,
+        /** The {@link Base} after which the leader can go on. */
+        BASE,
+        /** To everybody: the sender asks to be admitted. */
+        JOIN
+    }
+
+    private static final Kind[] KINDS = Kind.values();
+
+    /** A buffer with the head and room for the body. */
+    static ByteBuffer begin(Kind kind, RaftPeerId from, RaftPeerId to, int bodyBytes) {
+        ByteString sender = from.toByteString();
+        ByteString receiver = to.toByteString();
+        ByteBuffer bytes = ByteBuffer.allocate(1 + 2 * Character.BYTES + sender.size() + receiver.size() + bodyBytes);
+        bytes.put((byte) kind.ordinal());
+        sender.copyTo(bytes.putChar((char) sender.size()));
+        receiver.copyTo(bytes.putChar((char) receiver.size()));
+        return bytes;
+    }
+
+    static Packet read(byte[] message) {
+        ByteBuffer bytes = ByteBuffer.wrap(message);
+        return new Packet(KINDS[bytes.get()], readId(bytes), readId(bytes), bytes);
+    }
+
+    private static RaftPeerId readId(ByteBuffer bytes) {
+        return RaftPeerId.valueOf(ByteString.copyFrom(bytes, bytes.getChar()));
+    }
+}

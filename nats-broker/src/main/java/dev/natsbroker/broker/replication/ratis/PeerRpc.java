@@ -1,0 +1,84 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Collection;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.server.ServerFactory;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+
+/** What Ratis asks of a transport. It calls only for votes: entries and checkpoints are the business of each {@link Appender}. Thread-safe. */
+final class PeerRpc implements ServerFactory, RaftServerRpc {
+    private final Engine engine;
+
+    PeerRpc(Engine engine) {
+        this.engine = engine;
+    }
+
+    @Override
+    public RpcType getRpcType() {
+        return new PeerRpcType();
+    }
+
+    @Override
+    public RaftServerRpc newRaftServerRpc(RaftServer server) {
+        return this;
+    }
+
+    @Override
+    public LogAppender newLogAppender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
+        return new Appender(engine, leader, follower);
+    }
+
+    @Override
+    public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+        return engine.ballots.ask(request);
+    }
+
+    @Override
+    public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) {
+        throw new UnsupportedOperationException("Appenders send entries without waiting");
+    }
+
+    @Override
+    public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) {
+        throw new UnsupportedOperationException("The owners of logs copy checkpoints");
+    }
+
+    @Override
+    public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request) {
+        throw new UnsupportedOperationException("Succession hands leadership over");
+    }
+
+    /** Only shown, never bound or dialled. */
+    @Override
+    public InetSocketAddress getInetSocketAddress() {
+        return new InetSocketAddress(0);
+    }
+
+    @Override
+    public void addRaftPeers(Collection<RaftPeer> peers) {}
+
+    @Override
+    public void handleException(RaftPeerId peer, Exception failure, boolean reconnect) {}
+
+    @Override
+    public void start() {}
+
+    @Override
+    public void close() {}
+}

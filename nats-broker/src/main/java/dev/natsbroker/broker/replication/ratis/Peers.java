@@ -1,0 +1,46 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.natsbroker.broker.replication.Consensus.Membership;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.UUID;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+
+/** A member is a server in one incarnation: a server that has lost its log comes back as another member, which has promised nothing. */
+final class Peers {
+    private static final char SEPARATOR = '/';
+
+    private Peers() {}
+
+    static RaftPeerId idOf(String server, String incarnation) {
+        return RaftPeerId.valueOf(server + SEPARATOR + incarnation.replace(SEPARATOR, '-'));
+    }
+
+    static String serverOf(RaftPeerId id) {
+        String text = id.toString();
+        return text.substring(0, Math.max(0, text.lastIndexOf(SEPARATOR)));
+    }
+
+    static RaftPeer peerOf(RaftPeerId id) {
+        return RaftPeer.newBuilder().setId(id).build();
+    }
+
+    static List<RaftPeerId> idsOf(Collection<RaftPeer> peers) {
+        return peers.stream().map(RaftPeer::getId).toList();
+    }
+
+    /** The group before its log says more: a founder knows the founders, everybody else nobody. */
+    static RaftGroup firstGroup(Membership membership, RaftPeerId self) {
+        RaftGroupId id =
+                RaftGroupId.valueOf(UUID.nameUUIDFromBytes(membership.group().getBytes(UTF_8)));
+        List<RaftPeer> founders = new ArrayList<>();
+        membership.founders().forEach((server, store) -> founders.add(peerOf(idOf(server, store))));
+        return RaftGroup.valueOf(id, idsOf(founders).contains(self) ? founders : List.of());
+    }
+}

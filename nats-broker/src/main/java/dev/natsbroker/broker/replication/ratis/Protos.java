@@ -1,0 +1,91 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.log.Entry;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteOutput;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+
+/** Entries and marks as Ratis has them, and back, without copying data. */
+final class Protos {
+
+    private Protos() {}
+
+    static TermIndexProto of(LogMark mark) {
+        return TermIndexProto.newBuilder()
+                .setTerm(mark.term())
+                .setIndex(mark.index())
+                .build();
+    }
+
+    static LogEntryProto of(Entry entry) {
+        LogEntryProto.Builder proto =
+                LogEntryProto.newBuilder().setTerm(entry.term()).setIndex(entry.index());
+        ByteString data = UnsafeByteOperations.unsafeWrap(entry.data());
+        if (entry.tag() != Entry.MEMBERS) {
+            return proto.setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder()
+                            .setCallId(entry.tag())
+                            .setLogData(data))
+                    .build();
+        }
+        try {
+            return proto.setConfigurationEntry(RaftConfigurationProto.parseFrom(data))
+                    .build();
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("entry " + entry.index() + " does not name members", e);
+        }
+    }
+
+    static Entry entryOf(LogEntryProto proto) {
+        if (proto.hasConfigurationEntry()) {
+            return new Entry(
+                    proto.getTerm(),
+                    proto.getIndex(),
+                    Entry.MEMBERS,
+                    ByteBuffer.wrap(proto.getConfigurationEntry().toByteArray()));
+        }
+        StateMachineLogEntryProto part = proto.getStateMachineLogEntry();
+        return new Entry(
+                proto.getTerm(), proto.getIndex(), (int) part.getCallId(), Unwrapper.arrayOf(part.getLogData()));
+    }
+
+    /** Being written to is the only way to get at the array that a {@link ByteString} wraps. */
+    private static final class Unwrapper extends ByteOutput {
+        private ByteBuffer seen = ByteBuffer.allocate(0);
+
+        static ByteBuffer arrayOf(ByteString bytes) {
+            Unwrapper output = new Unwrapper();
+            try {
+                UnsafeByteOperations.unsafeWriteTo(bytes, output);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return output.seen.remaining() == bytes.size() ? output.seen : ByteBuffer.wrap(bytes.toByteArray());
+        }
+
+        @Override
+        public void writeLazy(byte[] array, int offset, int length) {
+            seen = ByteBuffer.wrap(array, offset, length);
+        }
+
+        @Override
+        public void writeLazy(ByteBuffer buffer) {}
+
+        @Override
+        public void write(byte value) {}
+
+        @Override
+        public void write(byte[] array, int offset, int length) {}
+
+        @Override
+        public void write(ByteBuffer buffer) {}
+    }
+}

@@ -1,0 +1,141 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import dev.natsbroker.broker.replication.log.Entry;
+import dev.natsbroker.broker.runtime.ForeignLock;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.util.LifeCycle;
+
+/**
+ * Everything that is used of Ratis beyond its public API, which has no way to give it another log or to time its elections. All members are
+ * looked up before a replica starts, so a version without one of them fails every test. Thread-safe.
+ */
+final class RatisInternals {
+    private static final String SERVER = "server.impl.RaftServerImpl";
+    private static final String STATE = "server.impl.ServerState";
+
+    private static final Field STATE_OF_SERVER = field(SERVER, "state");
+    private static final Field ROLE_OF_SERVER = field(SERVER, "role");
+    private static final Field LOG = field(STATE, "log");
+    private static final Field STORAGE = field(STATE, "raftStorage");
+    private static final Field MEMOIZED = field("util.MemoizedBase", "value");
+    private static final Method SET_MEMBERS = method(STATE, "setRaftConf", LogEntryProto.class);
+    private static final Method START_AS_PEER = method(SERVER, "startAsPeer", RaftPeerRole.class);
+    private static final Method UPDATE_COMMIT = method(SERVER, "submitUpdateCommitEvent");
+    private static final Method TO_CANDIDATE = method(SERVER, "changeToCandidate", boolean.class);
+    private static final Method TO_FOLLOWER =
+            method(SERVER, "changeToFollowerAndPersistMetadata", long.class, boolean.class, Object.class);
+    private static final Method PAUSE_ELECTIONS =
+            method("server.impl.RoleInfo", "setLeaderElectionPause", boolean.class);
+
+    private final RaftServer.Division division;
+
+    RatisInternals(RaftServer.Division division) {
+        this.division = division;
+    }
+
+    /** Before the start: Ratis makes its log and storage when it first needs them, and finds them made. */
+    void use(RaftLog log, RaftStorage storage) {
+        Object state = get(STATE_OF_SERVER, division);
+        try {
+            MEMOIZED.set(get(LOG, state), log);
+            MEMOIZED.set(get(STORAGE, state), storage);
+        } catch (IllegalAccessException e) {
+            throw unfit(e);
+        }
+    }
+
+    /** Tells of an entry in the log that names the members. */
+    void knowMembers(Entry members) {
+        call(SET_MEMBERS, get(STATE_OF_SERVER, division), Protos.of(members));
+    }
+
+    /** Ratis lets a member that starts in the middle of its own admission or removal wait for a leader, whose election may need its vote. */
+    void voteInAnyCase() {
+        if (division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING) {
+            call(START_AS_PEER, division, RaftPeerRole.FOLLOWER);
+        }
+    }
+
+    /** Lets a leader look whether more is committed. */
+    void updateCommit() {
+        call(UPDATE_COMMIT, division);
+    }
+
+    void allowElections(boolean isAllowed) {
+        call(PAUSE_ELECTIONS, get(ROLE_OF_SERVER, division), !isAllowed);
+    }
+
+    /** Lets a follower do what it does when its time-out has passed: a trial vote first, then the election. */
+    void stand() {
+        locked(() -> {
+            if (division.getInfo().isFollower()) {
+                call(TO_CANDIDATE, division, false);
+            }
+        });
+    }
+
+    /** Makes a leader or candidate a follower. */
+    void stepDown() {
+        stepDown(division.getInfo().getCurrentTerm());
+    }
+
+    /** The same because another member has seen {@code term}. */
+    void stepDown(long term) {
+        call(TO_FOLLOWER, division, term, false, "asked to");
+    }
+
+    /** Runs {@code action} under the lock with which Ratis changes roles, and appends and commits as a leader. */
+    void locked(Runnable action) {
+        ForeignLock.holding(division, action);
+    }
+
+    private static Object get(Field field, Object owner) {
+        try {
+            return field.get(owner);
+        } catch (IllegalAccessException e) {
+            throw unfit(e);
+        }
+    }
+
+    private static void call(Method method, Object owner, Object... arguments) {
+        try {
+            method.invoke(owner, arguments);
+        } catch (InvocationTargetException e) {
+            throw new IllegalStateException("Ratis failed in " + method.getName() + ": " + e.getCause(), e);
+        } catch (IllegalAccessException e) {
+            throw unfit(e);
+        }
+    }
+
+    private static Field field(String type, String name) {
+        try {
+            Field field = Class.forName("org.apache.ratis." + type).getDeclaredField(name);
+            field.setAccessible(true);
+            return field;
+        } catch (ReflectiveOperationException e) {
+            throw unfit(e);
+        }
+    }
+
+    private static Method method(String type, String name, Class<?>... parameters) {
+        try {
+            Method method = Class.forName("org.apache.ratis." + type).getDeclaredMethod(name, parameters);
+            method.setAccessible(true);
+            return method;
+        } catch (ReflectiveOperationException e) {
+            throw unfit(e);
+        }
+    }
+
+    private static IllegalStateException unfit(ReflectiveOperationException cause) {
+        return new IllegalStateException(
+                "The Apache Ratis on the class path does not fit (" + cause + "): use version 3.3.0", cause);
+    }
+}

@@ -1,0 +1,79 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.natsbroker.broker.replication.Consensus.Membership;
+import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.RareWarning;
+import dev.natsbroker.broker.replication.ReplicatedLog;
+import java.util.Set;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** This server's place in a group: what outlasts the engines of its replica, above all what the owner has asked for. Thread-safe. */
+final class Seat {
+
+    /** See {@link ReplicatedLog#members}. */
+    record Roster(Set<String> admitted, Set<String> removed) {}
+
+    final Host host;
+    final Membership membership;
+    final Events events;
+    final String topic;
+
+    /** Owns the engine. Waits for the device only for votes and for followers that are far behind. */
+    final ScheduledThreadPoolExecutor worker;
+
+    /** Reads and deletes old entries. */
+    final ScheduledThreadPoolExecutor background;
+
+    volatile Roster roster;
+    volatile boolean isEligible;
+
+    private final AtomicReference<LogMark> checkpoint;
+    private final RareWarning warnings;
+
+    Seat(Host host, Membership membership, ReplicatedLog.Listener listener) {
+        this.host = host;
+        this.membership = membership;
+        this.events = new Events(listener);
+        this.topic = "raft-" + membership.group();
+        this.roster = new Roster(Set.copyOf(membership.founders().keySet()), Set.of());
+        this.checkpoint = new AtomicReference<>(membership.checkpoint());
+        this.warnings = new RareWarning(host.log());
+        this.worker = newExecutor("nats-raft");
+        this.background = newExecutor("nats-raft-files");
+    }
+
+    /** The threads that Ratis starts from these are daemons as well. */
+    Thread newThread(String job, Runnable task) {
+        Thread thread = new Thread(task, job + "-" + membership.group());
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    private ScheduledThreadPoolExecutor newExecutor(String job) {
+        var executor = new ScheduledThreadPoolExecutor(
+                1, task -> newThread(job, task), new ThreadPoolExecutor.DiscardPolicy());
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        return executor;
+    }
+
+    LogMark checkpoint() {
+        return requireNonNull(checkpoint.get());
+    }
+
+    void checkpointed(LogMark mark) {
+        checkpoint.updateAndGet(before -> mark.index() > before.index() ? mark : before);
+    }
+
+    /** A line about this group. */
+    String line(String text) {
+        return "JetStream cluster group '" + membership.group() + "' " + text;
+    }
+
+    void warnRarely(String text) {
+        warnings.warn(line(text));
+    }
+}

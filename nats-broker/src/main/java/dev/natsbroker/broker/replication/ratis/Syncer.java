@@ -1,0 +1,95 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import dev.natsbroker.broker.replication.log.LogStore;
+import dev.natsbroker.broker.runtime.ThreadEnd;
+import java.io.IOException;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
+
+/** The thread that makes entries durable; while it waits for the device, the next ones gather. Thread-safe. */
+final class Syncer {
+    private static final int SETTLE_TICKS = 10;
+    private static final int STALL_TICKS = 100;
+
+    private record Waiter(long index, CompletableFuture<Long> durable) {}
+
+    private final Engine engine;
+    private final LogStore store;
+    private final Thread thread;
+    private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
+    private volatile boolean isStopped;
+    private volatile long settledNanos = System.nanoTime();
+    private long settledIndex;
+
+    Syncer(Engine engine) {
+        this.engine = engine;
+        this.store = engine.store;
+        this.thread = engine.seat.newThread("nats-raft-sync", this::run);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    void wake() {
+        LockSupport.unpark(thread);
+    }
+
+    CompletableFuture<Long> whenDurable(long index) {
+        Waiter waiter = new Waiter(index, new CompletableFuture<>());
+        waiters.add(waiter);
+        wake();
+        return waiter.durable();
+    }
+
+    /** The entries from {@code index} on are dropped: those that come in their place must not be taken for them. */
+    void dropFrom(long index) {
+        for (Waiter waiter : waiters) {
+            if (waiter.index() >= index) {
+                waiter.durable().cancel(false);
+            }
+        }
+    }
+
+    /** Whether the device has not answered for so long that another server should lead. */
+    boolean isStalled() {
+        return System.nanoTime() - settledNanos > engine.tuning().nanos(STALL_TICKS);
+    }
+
+    void stop() {
+        isStopped = true;
+        wake();
+        ThreadEnd.await(thread);
+    }
+
+    private void run() {
+        try {
+            while (!isStopped) {
+                step();
+            }
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            engine.fail(e);
+        }
+    }
+
+    private void step() throws IOException {
+        long settleNanos = engine.tuning().nanos(SETTLE_TICKS);
+        if (System.nanoTime() - settledNanos >= settleNanos) {
+            store.settle(settledIndex == store.durable());
+            settledIndex = store.durable();
+            settledNanos = System.nanoTime();
+        }
+        Waiter first = waiters.peek();
+        if (first != null
+                && (first.index() <= store.durable() || first.durable().isDone())) {
+            waiters.remove().durable().complete(first.index());
+        } else if (store.durable() < store.outline().last().index()) {
+            store.sync();
+            engine.internals.updateCommit();
+        } else {
+            LockSupport.parkNanos(settleNanos);
+        }
+    }
+}

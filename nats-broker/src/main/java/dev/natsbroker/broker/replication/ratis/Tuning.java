@@ -1,0 +1,20 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import java.time.Duration;
+
+/**
+ * Sizes and time-outs of replicated logs.
+ *
+ * @param tick the unit of all time-outs: a heartbeat after 2, an election after 9 to 12, the end of a leader without quorum after 15
+ * @param segmentBytes after how many bytes a log begins its next file
+ * @param tailBytes how much log is kept behind a checkpoint, so that a replica that was away for a moment needs no copy
+ */
+public record Tuning(Duration tick, int segmentBytes, long tailBytes) {
+
+    /** What a server uses. */
+    public static final Tuning DEFAULT = new Tuning(Duration.ofMillis(100), 8 << 20, 128 << 20);
+
+    long nanos(int ticks) {
+        return tick.toNanos() * ticks;
+    }
+}

@@ -1,0 +1,61 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import dev.natsbroker.broker.replication.PeerNetwork;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+
+/** The network of a test: delivers at once, on the sender's thread, unless the way is cut. */
+final class MemoryNetwork {
+    private record Listening(PeerNetwork end, String server, String topic, PeerNetwork.Receiver receiver) {}
+
+    private final List<Listening> listening = new CopyOnWriteArrayList<>();
+    private volatile BiPredicate<String, String> loses = (from, to) -> false;
+
+    void lose(BiPredicate<String, String> fromTo) {
+        loses = fromTo;
+    }
+
+    void isolate(String... servers) {
+        Set<String> island = Set.of(servers);
+        lose((from, to) -> island.contains(from) != island.contains(to));
+    }
+
+    void heal() {
+        isolate();
+    }
+
+    PeerNetwork endOf(String name) {
+        return new PeerNetwork() {
+            @Override
+            public void send(String server, String topic, byte[] message) {
+                deliver(server::equals, topic, message);
+            }
+
+            @Override
+            public void broadcast(String topic, byte[] message) {
+                deliver(server -> true, topic, message);
+            }
+
+            private void deliver(Predicate<String> isMeant, String topic, byte[] message) {
+                for (Listening each : listening) {
+                    if (each.end() != this
+                            && each.topic().equals(topic)
+                            && isMeant.test(each.server())
+                            && !loses.test(name, each.server())) {
+                        each.receiver().receive(name, message);
+                    }
+                }
+            }
+
+            @Override
+            public Runnable listen(String topic, Receiver receiver) {
+                Listening added = new Listening(this, name, topic, receiver);
+                listening.add(added);
+                return () -> listening.remove(added);
+            }
+        };
+    }
+}
