@@ -14,10 +14,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -29,7 +30,7 @@ import org.springframework.util.FileSystemUtils;
  * stores, so each takes names of its own.
  */
 public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback {
-    private final List<Connection> connections = new ArrayList<>();
+    private final List<Connection> connections = new CopyOnWriteArrayList<>();
     private final List<Channel> channels = new CopyOnWriteArrayList<>();
     private Path store;
     private NatsBroker broker;
@@ -51,16 +52,27 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
         return broker.clientUri().toString();
     }
 
-    /** Stops the broker; what it stored stays. */
+    /** Stops the broker, and waits until the connections made here have noticed; what it stored stays. */
     public void stop() throws InterruptedException {
         broker.stop();
         assertStopped();
         channels.clear();
+        awaitConnections(status -> status != Connection.Status.CONNECTED);
     }
 
-    /** Starts the broker again on the port that it had. */
+    /** Starts the broker again on the port that it had, and waits until the connections made here are back. */
     public void restart() {
         start(broker.port());
+        awaitConnections(status -> status == Connection.Status.CONNECTED || status == Connection.Status.CLOSED);
+    }
+
+    /** A client that has not seen the end of its socket yet says that it is connected, and what it sends then is lost. */
+    private void awaitConnections(Predicate<Connection.Status> wanted) {
+        Awaitility.await()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(5))
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> connections.stream().map(Connection::getStatus).allMatch(wanted));
     }
 
     /** The broker reads nothing more from those who are connected, and so does not answer, until {@link #goOn}. */
