@@ -2,8 +2,6 @@ package dev.natsbroker.spring.lock;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
-import dev.natsbroker.spring.core.NatsConnectionException;
-import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.kv.BucketEntry;
 import dev.natsbroker.spring.kv.BucketWatch;
 import dev.natsbroker.spring.kv.BucketWatcher;
@@ -29,21 +27,16 @@ final class LockKey {
     private final NatsLockRegistry registry;
     private final String name;
 
-    /** Holder of a key that may or may not have been created: the server's answer was lost. */
-    private @Nullable String uncertainHolder;
-
     LockKey(NatsLockRegistry registry, String name) {
         this.registry = registry;
         this.name = name;
     }
 
-    /** Creates the key; null if it is there. */
+    /** Creates the key; null if somebody else has it. */
     @Nullable
     Lease create() {
-        forgetUncertain();
         Lease created = tryCreate();
-        // What was sent while the connection was lost may reach the server only now.
-        return created == null && forgetUncertain() ? tryCreate() : created;
+        return created == null && removeAbandoned() ? tryCreate() : created;
     }
 
     private @Nullable Lease tryCreate() {
@@ -53,12 +46,8 @@ final class LockKey {
         long revision;
         try {
             revision = create(holder);
-            uncertainHolder = null;
         } catch (KeyExistsException e) {
             return null;
-        } catch (NatsConnectionException | NatsTimeoutException e) {
-            uncertainHolder = holder;
-            throw e;
         }
         Lease lease = new Lease(registry, name, holder, revision, end);
         if (!lease.isValid()) {
@@ -68,23 +57,28 @@ final class LockKey {
         return lease;
     }
 
-    /** Removes the key of an earlier attempt, which otherwise nobody would hold until its lease runs out; returns whether it was there. */
-    private boolean forgetUncertain() {
-        BucketEntry<String> entry =
-                uncertainHolder == null ? null : registry.bucket().getEntry(name);
+    /**
+     * Removes a key that this registry has left behind, and returns whether the lock may be free now. A request to create the key may
+     * reach the server after its caller has given up, and one to delete it may get lost.
+     *
+     * <p>The caller holds the lock among threads and has no lease, so nobody holds a key that names this registry. Remembering the failed
+     * attempts here would not do: the registry forgets a lock that nobody refers to.
+     */
+    private boolean removeAbandoned() {
+        BucketEntry<String> entry = registry.bucket().getEntry(name);
         if (entry == null) {
+            return true;
+        }
+        String holder = entry.value();
+        if (holder == null || !holder.startsWith(registry.getOwner() + " ")) {
             return false;
         }
-        boolean isOwn = entry.value() != null && entry.value().equals(uncertainHolder);
-        if (isOwn) {
-            try {
-                registry.delete(name, entry.revision());
-            } catch (RevisionMismatchException e) {
-                log.debug("Lock '{}' ran out while it was removed", name, e);
-            }
+        try {
+            registry.delete(name, entry.revision());
+        } catch (RevisionMismatchException e) {
+            log.debug("Lock '{}' ran out while it was removed", name, e);
         }
-        uncertainHolder = null;
-        return isOwn;
+        return true;
     }
 
     private long create(String holder) {

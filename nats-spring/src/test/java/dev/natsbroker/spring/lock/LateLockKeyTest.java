@@ -40,6 +40,34 @@ class LateLockKeyTest {
         }
     }
 
+    @Test
+    void shouldGetTheLockAfterSeveralRequestsWithoutAnAnswer() {
+        KeyValueTemplate keyValue = new KeyValueTemplate(nats.connectionFactory(), new PayloadConverters());
+        try (NatsLockRegistry registry = new NatsLockRegistry(delaying(keyValue), Duration.ofSeconds(30))) {
+            registry.obtain("second").lock(); // makes the bucket
+            NatsLock lock = registry.obtain("twice");
+            for (int i = 0; i < 2; i++) {
+                isHoldingBack = true;
+                assertThatThrownBy(lock::lock).isInstanceOf(NatsTimeoutException.class);
+            }
+
+            assertThat(lock.tryLock()).isTrue();
+        }
+    }
+
+    @Test
+    void shouldGetTheLockAlthoughTheRegistryHasForgottenTheOneThatAsked() {
+        KeyValueTemplate keyValue = new KeyValueTemplate(nats.connectionFactory(), new PayloadConverters());
+        try (NatsLockRegistry registry = new NatsLockRegistry(delaying(keyValue), Duration.ofSeconds(30))) {
+            registry.obtain("third").lock(); // makes the bucket
+            isHoldingBack = true;
+            NatsLock collected = new NatsLock(registry, "forgotten"); // unknown to the registry, as after a collection
+            assertThatThrownBy(collected::lock).isInstanceOf(NatsTimeoutException.class);
+
+            assertThat(registry.obtain("forgotten").tryLock()).isTrue();
+        }
+    }
+
     private KeyValueOperations delaying(KeyValueOperations target) {
         return proxy(KeyValueOperations.class, (method, arguments) -> {
             Object result = invoke(target, method, arguments);
@@ -54,7 +82,7 @@ class LateLockKeyTest {
             }
             if (isHoldingBack) {
                 isHoldingBack = false;
-                heldBack = arguments;
+                heldBack = heldBack == null ? arguments : heldBack; // only the first one can succeed
                 throw new NatsTimeoutException("No answer", null);
             }
             if (heldBack != null) {

@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.spring.BrokerFixture;
-import dev.natsbroker.spring.FixedConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnectionException;
+import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.kv.KeyValueTemplate;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
-import io.nats.client.Connection;
-import io.nats.client.Nats;
-import io.nats.client.Options;
+import io.nats.client.KeyValueOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -18,30 +16,28 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.util.backoff.FixedBackOff;
 
 class NatsLockOutageTest {
     @RegisterExtension
     static final BrokerFixture nats = new BrokerFixture();
 
     @Test
-    @SuppressWarnings("try") // closing a connection may be interrupted
     void shouldLoseTheLockWhenTheServerStaysAway() throws Exception {
         // given
         List<String> lost = new CopyOnWriteArrayList<>();
         AtomicLong nanos = new AtomicLong();
-        Options impatient = new Options.Builder(nats.options())
-                .connectionTimeout(Duration.ofSeconds(1))
+        KeyValueOptions impatient = KeyValueOptions.builder()
+                .jsRequestTimeout(Duration.ofSeconds(1))
                 .build();
-        Connection connection = Nats.connect(impatient);
         KeyValueTemplate keyValue =
-                new KeyValueTemplate(new FixedConnectionFactory(connection), new PayloadConverters());
-        try (connection;
-                NatsLockRegistry registry = new NatsLockRegistry(
-                        keyValue, "locks", Duration.ofSeconds(30), (lock, token) -> lost.add(lock), nanos::get)) {
+                new KeyValueTemplate(nats.connectionFactory(), new PayloadConverters(), new FixedBackOff(), impatient);
+        try (NatsLockRegistry registry = new NatsLockRegistry(
+                keyValue, "locks", Duration.ofSeconds(30), (lock, token) -> lost.add(lock), nanos::get)) {
             NatsLock first = registry.obtain("first");
             NatsLock second = registry.obtain("second");
-            first.lock();
-            second.lock();
+            take(first);
+            take(second);
 
             // when
             nats.stop();
@@ -57,7 +53,17 @@ class NatsLockOutageTest {
             Awaitility.await().until(() -> lost.contains("second"));
             assertThatThrownBy(second::unlock).isInstanceOf(LockLostException.class);
             nats.restart();
-            Awaitility.await().pollInSameThread().ignoreExceptions().until(registry.obtain("third")::tryLock);
+            take(registry.obtain("third"));
         }
+    }
+
+    /** The second that keeps the outage short may be too little for a busy server. But its first answer has to be yes. */
+    private static void take(NatsLock lock) {
+        boolean isTaken = Awaitility.await()
+                .pollInSameThread()
+                .atMost(Duration.ofSeconds(20))
+                .ignoreException(NatsTimeoutException.class)
+                .until(lock::tryLock, answer -> true);
+        assertThat(isTaken).as("%s is free", lock).isTrue();
     }
 }
