@@ -2,6 +2,7 @@ package dev.natsbroker.broker.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Seeds;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamSubscription;
@@ -69,7 +70,7 @@ class KilledBrokerTest {
     @Test
     void shouldKeepWhatWasAnsweredBeforeItWasKilled() throws Exception {
         int rounds = Integer.getInteger("natsbroker.jetstream.kills", 2);
-        long seed = Long.getLong("natsbroker.jetstream.seed", System.nanoTime());
+        long seed = Long.getLong("natsbroker.jetstream.seed", Seeds.chosen());
         Random random = new Random(seed);
         for (int i = 0; i < STREAMS; i++) {
             told.add(new Told());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import dev.natsbroker.broker.config.conf.ConfigException;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.util.List;
 import java.util.Random;
 import java.util.regex.MatchResult;
@@ -53,7 +54,7 @@ class ConfigLoaderFuzzTest {
 
     @Test
     void shouldSurviveAnyFile() {
-        long seed = Long.getLong("fuzz.seed", System.nanoTime());
+        long seed = Seeds.chosen();
         int iterations = Integer.getInteger("fuzz.iterations", 5_000);
         System.out.println("options fuzz seed " + seed);
         Random random = new Random(seed);

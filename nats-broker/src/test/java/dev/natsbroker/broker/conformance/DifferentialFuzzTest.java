@@ -3,6 +3,7 @@ package dev.natsbroker.broker.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.protocol.Mutations;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
@@ -19,7 +20,7 @@ class DifferentialFuzzTest {
 
     @Test
     void shouldAnswerLikeTheReference() {
-        long seed = Long.getLong("fuzz.seed", System.nanoTime());
+        long seed = Seeds.chosen();
         int iterations = Integer.getInteger("fuzz.iterations", 3000);
         System.out.println("DifferentialFuzzTest fuzz.seed=" + seed + " fuzz.iterations=" + iterations);
         Mutations mutations = new Mutations(seed);

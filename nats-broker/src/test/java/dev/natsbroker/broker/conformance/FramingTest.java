@@ -2,6 +2,7 @@ package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
@@ -195,7 +196,7 @@ class FramingTest {
 
     @Test
     void shouldAcceptASessionInAnyPieces() {
-        long seed = System.nanoTime();
+        long seed = Seeds.chosen();
         System.out.println("FramingTest splits with seed " + seed);
         Random random = new Random(seed);
         byte[] script = SCRIPT.getBytes(StandardCharsets.US_ASCII);

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Random;
@@ -16,7 +17,7 @@ class ClientDecoderFuzzTest {
 
     @Test
     void shouldTakeAnythingTheSameWayInAnySplit() {
-        long seed = Long.getLong("fuzz.seed", System.nanoTime());
+        long seed = Seeds.chosen();
         int iterations = Integer.getInteger("fuzz.iterations", 30_000);
         System.out.println("ClientDecoderFuzzTest fuzz.seed=" + seed + " fuzz.iterations=" + iterations);
         Mutations mutations = new Mutations(seed);

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -136,7 +137,7 @@ class ClientDecoderTest {
 
     @Test
     void shouldMakeTheSameCallsForRandomSplits() {
-        long seed = Long.getLong("fuzz.seed", System.nanoTime());
+        long seed = Seeds.chosen();
         System.out.println("ClientDecoderTest fuzz.seed=" + seed);
         Random random = new Random(seed);
         for (int round = 0; round < 2000; round++) {

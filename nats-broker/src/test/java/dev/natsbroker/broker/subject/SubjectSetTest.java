@@ -2,6 +2,7 @@ package dev.natsbroker.broker.subject;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -15,7 +16,7 @@ class SubjectSetTest {
 
     @Test
     void shouldSayTheSameAsComparingEachWithEach() {
-        long seed = new Random().nextLong();
+        long seed = Seeds.chosen();
         System.out.println("SubjectSetTest seed=" + seed);
         Random random = new Random(seed);
         for (int round = 0; round < ROUNDS; round++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.config.HandshakeFirst;
 import dev.natsbroker.broker.runtime.ManualClock;
+import dev.natsbroker.broker.runtime.Seeds;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener;
 import io.nats.client.Dispatcher;
@@ -32,7 +33,7 @@ class TlsTransferTest {
     @CsvSource({"TLSv1.2", "TLSv1.3"})
     void shouldCarryPayloadsOfAllSizesBothWays(String version) throws IOException {
         // given
-        long seed = System.nanoTime();
+        long seed = Seeds.chosen();
         Random random = new Random(seed);
         try (TlsServer server = TlsServer.start(TlsFiles.server("server-ec"));
                 TlsClient client = server.dial()) {

@@ -21,12 +21,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -100,11 +100,14 @@ class ListenerRaceTest {
         Listeners listeners = start();
         NatsListenerEndpointRegistry registry = context.getBean(NatsListenerEndpointRegistry.class);
         ExecutorService threads = Executors.newFixedThreadPool(4);
+        long seed = Long.getLong("fuzz.seed", 1);
+        System.out.println("ListenerRaceTest fuzz.seed=" + seed);
 
         // when
         List<Future<?>> done = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
-            done.add(threads.submit(() -> actAtRandom(registry)));
+            Random random = new Random(seed + i);
+            done.add(threads.submit(() -> actAtRandom(registry, random)));
         }
         for (int i = 0; i < 200; i++) {
             nats.client().jetStream().publish("race.stream", ("s" + i).getBytes(StandardCharsets.UTF_8));
@@ -154,12 +157,11 @@ class ListenerRaceTest {
         assertReceiving(listeners, "after the connection was given up");
     }
 
-    private static void actAtRandom(NatsListenerEndpointRegistry registry) {
+    private static void actAtRandom(NatsListenerEndpointRegistry registry, Random random) {
         List<String> ids = List.of("core", "stream", "bucket");
         for (int i = 0; i < ACTIONS; i++) {
-            NatsListenerContainer container =
-                    registry.getContainer(ids.get(ThreadLocalRandom.current().nextInt(ids.size())));
-            switch (ThreadLocalRandom.current().nextInt(4)) {
+            NatsListenerContainer container = registry.getContainer(ids.get(random.nextInt(ids.size())));
+            switch (random.nextInt(4)) {
                 case 0 -> container.start();
                 case 1 -> container.stop();
                 case 2 -> container.pause();

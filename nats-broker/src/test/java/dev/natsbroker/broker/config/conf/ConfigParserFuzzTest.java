@@ -3,6 +3,7 @@ package dev.natsbroker.broker.config.conf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import dev.natsbroker.broker.runtime.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -59,7 +60,7 @@ class ConfigParserFuzzTest {
 
     @Test
     void shouldSurviveAnyInput() {
-        long seed = Long.getLong("fuzz.seed", System.nanoTime());
+        long seed = Seeds.chosen();
         int iterations = Integer.getInteger("fuzz.iterations", 20_000);
         System.out.println("config fuzz seed " + seed);
         Random random = new Random(seed);

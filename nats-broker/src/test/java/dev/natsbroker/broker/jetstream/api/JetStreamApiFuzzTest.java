@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
@@ -95,7 +96,7 @@ class JetStreamApiFuzzTest {
 
     @Test
     void shouldSurviveWhateverIsAsked() {
-        long seed = Long.getLong("fuzz.seed", 20_261_125);
+        long seed = Seeds.chosen();
         int iterations = Integer.getInteger("fuzz.iterations", 200);
         System.out.println("JetStreamApiFuzzTest fuzz.seed=" + seed + " fuzz.iterations=" + iterations);
         Random random = new Random(seed);

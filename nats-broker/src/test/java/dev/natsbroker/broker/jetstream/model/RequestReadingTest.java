@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.GoJsonReader.Unknown;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -168,7 +169,7 @@ class RequestReadingTest {
     @Test
     void shouldNeverFailOtherwiseThanItSays() {
         // given
-        long seed = System.nanoTime();
+        long seed = Seeds.chosen();
         Random random = new Random(seed);
         byte[] valid = GoJson.compact(ModelSamples.fullStream());
 

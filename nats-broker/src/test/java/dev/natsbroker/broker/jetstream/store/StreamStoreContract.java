@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -683,7 +684,7 @@ public abstract class StreamStoreContract {
 
     @Test
     public void shouldBehaveLikeAModelWhateverIsDone() {
-        long seed = System.nanoTime();
+        long seed = Seeds.chosen();
         System.out.println(getClass().getSimpleName() + " seed " + seed);
         RandomStoreRun run = new RandomStoreRun(seed, hand, this::reopen);
         run.run(6_000);

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Seeds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -183,7 +184,7 @@ class SubjectTableTest {
 
     @Test
     void shouldBehaveLikeAMapWhateverIsDone() {
-        long seed = System.nanoTime();
+        long seed = Seeds.chosen();
         System.out.println("SubjectTableTest seed " + seed);
         Random random = new Random(seed);
         Map<String, long[]> model = new HashMap<>();

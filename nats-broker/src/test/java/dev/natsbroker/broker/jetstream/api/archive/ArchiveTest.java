@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.api.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.natsbroker.broker.runtime.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -110,7 +111,7 @@ class ArchiveTest {
     @Test
     void shouldRefuseDamageAndNeverFailOtherwise() {
         // given
-        long seed = Long.getLong("fuzz.seed", 20_261_125);
+        long seed = Seeds.chosen();
         System.out.println("ArchiveTest fuzz.seed=" + seed);
         Random random = new Random(seed);
         for (int i = 0; i < 3000; i++) {

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.Purge;
 import dev.natsbroker.broker.jetstream.store.Steps;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
@@ -78,7 +79,7 @@ class FileStorePurgeTest {
 
     @Test
     void shouldRecoverWhateverHappensMeanwhile() {
-        long seed = System.nanoTime();
+        long seed = Seeds.chosen();
         System.out.println("FileStorePurgeTest seed " + seed);
         Random random = new Random(seed);
         for (int round = 0; round < 300; round++) {

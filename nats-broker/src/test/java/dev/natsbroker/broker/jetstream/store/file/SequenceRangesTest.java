@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.store.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -33,7 +34,7 @@ class SequenceRangesTest {
 
     @Test
     void shouldHoldTheSameSequencesAsBefore() {
-        long seed = System.nanoTime();
+        long seed = Seeds.chosen();
         System.out.println("SequenceRangesTest seed " + seed);
         Random random = new Random(seed);
         for (int round = 0; round < 500; round++) {
