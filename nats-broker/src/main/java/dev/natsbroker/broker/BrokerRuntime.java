@@ -8,7 +8,6 @@ import dev.natsbroker.broker.config.EngineOptions;
 import dev.natsbroker.broker.config.OptionsDifference;
 import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.disk.Disk;
-import dev.natsbroker.broker.jetstream.engine.ServerNames;
 import dev.natsbroker.broker.jwt.AccountFinder;
 import dev.natsbroker.broker.jwt.TokenAuthenticator;
 import dev.natsbroker.broker.lane.LaneFailures;
@@ -32,6 +31,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -167,6 +167,7 @@ final class BrokerRuntime implements BrokerView {
             webSocket.accept();
             if (others != null) {
                 others.start();
+                Optional.ofNullable(jetStream).ifPresent(JetStreamService::joinOthers);
             }
         } catch (BindFailedException | IOException e) {
             release();
@@ -191,18 +192,7 @@ final class BrokerRuntime implements BrokerView {
 
     private void startJetStream() throws IOException {
         if (options.jetStream().enabled()) {
-            jetStream = JetStreamService.start(
-                    options,
-                    accounts(),
-                    loops.contexts(),
-                    control,
-                    new ServerNames(serverName(), serverId, options.jetStream().domain()),
-                    clock,
-                    random,
-                    log,
-                    disk,
-                    interceptors.jetStream(),
-                    memory);
+            jetStream = JetStreamService.start(this, control, random, log, disk, interceptors.jetStream(), memory);
         }
     }
 
@@ -295,6 +285,7 @@ final class BrokerRuntime implements BrokerView {
             closeListener();
             ClusterService others = cluster;
             if (others != null) {
+                Optional.ofNullable(jetStream).ifPresent(JetStreamService::leaveOthers);
                 others.leave();
             }
             settings.publish();

@@ -24,6 +24,7 @@ import dev.natsbroker.broker.transport.EventLoops;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -202,6 +203,11 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
             changes.add(leafNodes.prepare(options));
         }
         return () -> changes.forEach(Runnable::run);
+    }
+
+    /** See {@link RouteService#servers}. */
+    Set<String> routedServers(boolean withReplicas) {
+        return routes == null ? Set.of() : routes.servers(withReplicas);
     }
 
     /** Tells the others that this server will end, so that they send no clients here. */

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jetstream.api.ApiContext;
 import dev.natsbroker.broker.jetstream.api.JetStreamApi;
+import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.JetStreamInterceptor;
@@ -32,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,8 @@ final class JetStreamService implements JetStreamView {
     private final JetStreamApi api;
     private final Accounts accounts;
     private final DefaultStore defaultStore;
+    private final @Nullable Replication replication;
+    private final @Nullable ClusterNode node;
 
     private JetStreamService(
             Lane control,
@@ -50,7 +54,11 @@ final class JetStreamService implements JetStreamView {
             JetStream engine,
             JetStreamApi api,
             Accounts accounts,
-            DefaultStore defaultStore) {
+            DefaultStore defaultStore,
+            @Nullable Replication replication,
+            @Nullable ClusterNode node) {
+        this.replication = replication;
+        this.node = node;
         this.control = control;
         this.writer = writer;
         this.engine = engine;
@@ -65,12 +73,8 @@ final class JetStreamService implements JetStreamView {
      * @throws IOException if the store cannot be used
      */
     static JetStreamService start(
-            BrokerOptions options,
-            Accounts accounts,
-            List<LoopContext> loops,
+            BrokerRuntime broker,
             ControlLane controlLane,
-            ServerNames names,
-            BrokerClock clock,
             RandomGenerator random,
             ServerLog log,
             Disk disk,
@@ -78,6 +82,11 @@ final class JetStreamService implements JetStreamView {
             MemoryWatch memory)
             throws IOException {
         log.info("Starting JetStream");
+        BrokerOptions options = broker.options();
+        BrokerClock clock = broker.clock();
+        List<LoopContext> loops = broker.loops();
+        ServerNames names = new ServerNames(
+                broker.serverName(), broker.serverId(), options.jetStream().domain());
         long begin = System.nanoTime();
         DefaultStore defaultStore = DefaultStore.of(options, disk);
         JetStreamOptions own = defaultStore.in(options.jetStream());
@@ -110,6 +119,9 @@ final class JetStreamService implements JetStreamView {
             defaultStore.close();
             throw e;
         }
+        Replication replication =
+                options.hasJetStreamCluster() ? new Replication(broker, controlLane, random, log) : null;
+        ClusterNode node = replication == null ? null : nodeOf(engine, replication, defaultStore);
         ExecutorService writer = OccasionalThread.named("nats-js-answers");
         JetStreamApi api = control.ask(() -> {
                     Nuid ids = new Nuid(random);
@@ -124,16 +136,48 @@ final class JetStreamService implements JetStreamView {
                                     own,
                                     names.name(),
                                     BrokerVersion.COMPATIBLE),
-                            ofControl::of);
+                            ofControl::of,
+                            node);
                     control.atBatchEnd(ofControl::flush);
                     return made;
                 })
                 .join();
-        JetStreamService service = new JetStreamService(control, writer, engine, api, accounts, defaultStore);
+        JetStreamService service =
+                new JetStreamService(control, writer, engine, api, broker.accounts(), defaultStore, replication, node);
         service.apply(options);
         NatsServerStore.warnIfPresent(own.dataDirectory(), disk, log);
         log.info("Took " + Durations.text(System.nanoTime() - begin) + " to start JetStream");
         return service;
+    }
+
+    private static ClusterNode nodeOf(JetStream engine, Replication replication, DefaultStore defaultStore)
+            throws IOException {
+        try {
+            return new ClusterNode(engine, replication.parts());
+        } catch (IOException | RuntimeException e) {
+            replication.close();
+            engine.stop();
+            defaultStore.close();
+            throw e;
+        }
+    }
+
+    /** Runs {@code task} on the control lane if the server belongs to a JetStream cluster. */
+    private void inCluster(Consumer<ClusterNode> task) {
+        ClusterNode present = node;
+        if (present != null) {
+            control.execute(() -> task.accept(present));
+        }
+    }
+
+    /** The ports for other servers are open. */
+    void joinOthers() {
+        inCluster(ClusterNode::start);
+    }
+
+    /** Hands the streams that this server leads to others. */
+    void leaveOthers() {
+        inCluster(ClusterNode::leave);
     }
 
     /** Serves the accounts as the options say; waits until their stored streams take messages. */
@@ -151,6 +195,9 @@ final class JetStreamService implements JetStreamView {
         }
         CompletableFuture.allOf(serving.toArray(CompletableFuture[]::new)).join();
         accounts.forgetRemoved(account -> engine.account(account.name()) == null);
+        if (node != null) {
+            control.execute(node::accountsChanged);
+        }
     }
 
     /** The account was removed: its streams are kept in case it is added again. */
@@ -189,8 +236,20 @@ final class JetStreamService implements JetStreamView {
         return new ApiStats(0, api.total(account), api.errors(account), 0);
     }
 
+    @Override
+    public @Nullable ClusterNode cluster() {
+        return node;
+    }
+
     /** Tells those who wait, and writes everything. */
     void stop() {
+        if (node != null && replication != null) {
+            control.ask(node::stop)
+                    .thenCompose(stopping -> stopping)
+                    .handle((done, failure) -> true)
+                    .join();
+            replication.close();
+        }
         engine.stop();
         writer.shutdownNow();
         defaultStore.close();

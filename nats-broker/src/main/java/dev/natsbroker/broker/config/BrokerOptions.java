@@ -117,6 +117,14 @@ public record BrokerOptions(
         return cluster.enabled() || gateway.enabled() || leafNodes.enabled();
     }
 
+    /** Whether the server shares its streams with others: it has JetStream, a cluster or gateways, a name and a system account. */
+    public boolean hasJetStreamCluster() {
+        return jetStream.enabled()
+                && (cluster.enabled() || gateway.enabled())
+                && identity.serverName() != null
+                && effectiveSystemAccount() != null;
+    }
+
     /** A broker on {@code 0.0.0.0:4222} without authorization. */
     public static BrokerOptions defaults() {
         return builder().build();

@@ -1,7 +1,9 @@
 package dev.natsbroker.broker.monitoring;
 
+import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.model.ApiStats;
+import org.jspecify.annotations.Nullable;
 
 /** What monitoring reads of JetStream. Thread-safe; reading changes nothing. */
 public interface JetStreamView {
@@ -13,4 +15,9 @@ public interface JetStreamView {
 
     /** Requests of one account since the start; its level is 0, as nats-server shows it. */
     ApiStats api(String account);
+
+    /** The server's part in a JetStream cluster; null if it stands alone. */
+    default @Nullable ClusterNode cluster() {
+        return null;
+    }
 }

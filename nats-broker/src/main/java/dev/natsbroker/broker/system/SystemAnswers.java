@@ -175,7 +175,7 @@ final class SystemAnswers {
     }
 
     private Answer read(PageService service, RequestOptions options) {
-        if (service == PageService.RAFTZ) {
+        if (service == PageService.RAFTZ && !view.options().hasJetStreamCluster()) {
             return Answer.of(JsonNodeFactory.instance.objectNode()); // a lone server has no groups
         }
         if (service == PageService.PROFILEZ) {

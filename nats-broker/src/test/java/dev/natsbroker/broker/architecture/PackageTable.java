@@ -106,6 +106,12 @@ final class PackageTable {
                         "jetstream.store.memory",
                         "account",
                         "routing"));
+        row("jetstream.peer", "replication", "jetstream.model", "json");
+        row("jetstream.replica", "jetstream.peer", "replication", "jetstream.model", "disk", "runtime");
+        replicaRow("jetstream.group", "jetstream.store.file", "jetstream.stream.core");
+        replicaRow("jetstream.meta");
+        streamRow("jetstream.move", "jetstream.engine");
+        replicaRow("jetstream.cluster", "jetstream.group", "jetstream.meta", "jetstream.move", "jetstream.stream");
         row("jetstream.api.archive");
         streamRow(
                 "jetstream.api",
@@ -115,6 +121,9 @@ final class PackageTable {
                         "jetstream.consumer",
                         "jetstream.engine",
                         "jetstream.api.archive",
+                        "jetstream.cluster",
+                        "jetstream.meta",
+                        "jetstream.peer",
                         "account",
                         "routing"));
         monitoringRow("monitoring");
@@ -167,6 +176,10 @@ final class PackageTable {
                 "cluster.leaf",
                 "cluster.gateway",
                 "jetstream.engine",
+                "jetstream.cluster",
+                "jetstream.meta",
+                "jetstream.replica",
+                "replication",
                 "jetstream.consumer",
                 "jetstream.stream",
                 "jetstream.stream.core",
@@ -203,6 +216,11 @@ final class PackageTable {
                         "jetstream.journal",
                         "jetstream.rules",
                         "jetstream.model"));
+    }
+
+    /** What the states of replicated logs, and those who use them, may use. */
+    private static void replicaRow(String name, String... allowed) {
+        streamRow(name, with(allowed, "jetstream.engine", "jetstream.replica", "jetstream.peer", "replication"));
     }
 
     private static String[] with(String[] some, String... others) {

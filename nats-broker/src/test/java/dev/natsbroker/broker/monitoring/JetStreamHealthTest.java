@@ -185,7 +185,8 @@ class JetStreamHealthTest {
             // when
             LaneInquiry inquiry = new LaneInquiry(Duration.ofMillis(1));
             Map<?, ?> answers = inquiry.ask(JetStreamProblems.allStreams(engine), StreamFigures::of);
-            var problems = JetStreamProblems.find(engine, inquiry, List.of(), Map.of());
+            var problems = JetStreamProblems.find(
+                    Objects.requireNonNull(broker.view().jetStream()), inquiry, List.of(), Map.of());
             goOn.countDown();
 
             // then

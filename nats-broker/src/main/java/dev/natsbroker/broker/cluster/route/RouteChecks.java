@@ -9,6 +9,9 @@ final class RouteChecks {
     /** Says that a server of this kind stores streams; nats-server must not learn it, because it would count on a vote for its leaders. */
     static final String JETSTREAM_FIELD = "jvm_jetstream";
 
+    /** The name of such a server if it shares its streams with the others. */
+    static final String REPLICA_FIELD = "jvm_replica";
+
     private RouteChecks() {}
 
     /** Whether the server is a nats-server, which is written in Go. */
@@ -40,10 +43,15 @@ final class RouteChecks {
                     CloseReason.CLUSTER_NAME_CONFLICT);
         }
         boolean isOtherStoring = said.is("jetstream") || said.is(JETSTREAM_FIELD);
-        if (settings.hasJetStream() && isOtherStoring) {
+        boolean areSharing =
+                !own.text(REPLICA_FIELD).isEmpty() && !said.text(REPLICA_FIELD).isEmpty();
+        if (settings.hasJetStream() && isOtherStoring && !areSharing) {
             return RouteRefusal.told(
                     "JetStream runs on both \"" + own.serverName() + "\" and \"" + said.serverName()
-                            + "\", which do not share their streams: switch it on on one server of the cluster only",
+                            + "\", which do not share their streams: "
+                            + (isOfOtherKind(said)
+                                    ? "switch it on on one kind of server only"
+                                    : "give each of them a server_name and a system account"),
                     CloseReason.PROTOCOL_VIOLATION);
         }
         return null;

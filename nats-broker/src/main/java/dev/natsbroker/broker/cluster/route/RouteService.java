@@ -20,6 +20,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -111,6 +112,7 @@ public final class RouteService implements AutoCloseable {
                 .with("import", cluster.importSubjects())
                 .with("export", cluster.exportSubjects())
                 .with(RouteChecks.JETSTREAM_FIELD, options.jetStream().enabled())
+                .with(RouteChecks.REPLICA_FIELD, options.hasJetStreamCluster() ? self.serverName() : "")
                 .with("lnoc", true)
                 .with("lnocu", true)
                 .with("route_pool_size", Math.max(0, cluster.poolSize()));
@@ -151,6 +153,11 @@ public final class RouteService implements AutoCloseable {
     /** The routes. */
     public Routes routes() {
         return routes;
+    }
+
+    /** The names of the connected servers, or of those among them that can hold replicas. */
+    public Set<String> servers(boolean withReplicas) {
+        return Set.copyOf(routes.said(withReplicas ? RouteChecks.REPLICA_FIELD : "server_name"));
     }
 
     /** The address that is listened on. */

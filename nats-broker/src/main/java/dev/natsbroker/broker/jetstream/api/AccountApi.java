@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** Tells an account what it uses and may use. Called on the control lane. */
 final class AccountApi {
@@ -32,14 +33,24 @@ final class AccountApi {
         return List.of(ApiEndpoint.of("INFO", "account_info_response", this::info));
     }
 
+    /** What streams of an account use, to be shown beside their limits. */
+    interface Meter {
+        /** @param tier the name of a tier, or null for all streams */
+        AccountTier read(@Nullable String tier, AccountLimits limits);
+    }
+
     private CompletionStage<ApiResponse> info(ApiRequest request) {
         JetStreamAccount account = request.account();
-        JetStreamAccountOptions limits = account.resources().limits();
+        return info(request, (name, limits) -> name == null ? used(account, limits) : tier(name, account, limits));
+    }
+
+    CompletionStage<ApiResponse> info(ApiRequest request, Meter meter) {
+        JetStreamAccountOptions limits = request.account().resources().limits();
         Map<String, AccountTier> tiers = new TreeMap<>();
-        limits.tiers().forEach((name, tier) -> tiers.put(name, tier(name, account, limits(tier))));
+        limits.tiers().forEach((name, tier) -> tiers.put(name, meter.read(name, limits(tier))));
         ServedAccount served = request.served();
         AccountInfo info = new AccountInfo(
-                used(account, tiers.isEmpty() ? limits(limits) : OF_TIERS),
+                meter.read(null, tiers.isEmpty() ? limits(limits) : OF_TIERS),
                 Objects.requireNonNullElse(context.options().domain(), ""),
                 new ApiStats(ApiLevel.CURRENT, served.total(), served.errors(), 0),
                 tiers);

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.events.ClientInfo;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.json.GoJson;
@@ -118,6 +119,11 @@ final class ApiRequest {
     /** A token after {@code $JS.API.}, from 0. */
     String token(int index) {
         return tokens[index];
+    }
+
+    /** The stream of the asking account that a token names. */
+    StreamKey stream(int index) {
+        return new StreamKey(served.name(), token(index));
     }
 
     /** The number of tokens after {@code $JS.API.}. */

@@ -81,7 +81,11 @@ record ApiResponse(byte[] json, byte[] headers, boolean isError, boolean isAudit
 
         /** All members of an object, as Go does with an embedded struct. */
         Builder inline(JsonWritable object) {
-            byte[] json = GoJson.compact(object);
+            return inline(GoJson.compact(object));
+        }
+
+        /** The same for an object that is written already. */
+        Builder inline(byte[] json) {
             if (json.length > 2) {
                 out.write(',');
                 out.write(json, 1, json.length - 2);

@@ -99,7 +99,7 @@ final class ConsumerCreateApi {
 
     private CompletionStage<ApiResponse> create(
             ApiRequest request, CreateConsumerRequest wanted, ConsumerConfig config) {
-        if (config.numReplicas() > 1) {
+        if (config.numReplicas() > 1 && !request.account().context().isClustered()) {
             throw JetStreamError.STREAM_REPLICAS_NOT_SUPPORTED.toException();
         }
         StreamEntry stream = request.account().require(wanted.stream());

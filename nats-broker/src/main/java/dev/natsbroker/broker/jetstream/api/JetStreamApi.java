@@ -3,12 +3,14 @@ package dev.natsbroker.broker.jetstream.api;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.events.ApiAudit;
 import dev.natsbroker.broker.events.ApiLimitReached;
+import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.model.ApiStats;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.message.Publisher;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,6 +32,8 @@ public final class JetStreamApi {
     private final SystemApi system;
     private final Map<String, ServedAccount> served = new ConcurrentHashMap<>();
     private final ApiQueue queue;
+    private final ApiTable systemTable;
+    private final @Nullable ClusterDispatch cluster;
     private long dropped;
 
     /**
@@ -38,9 +42,17 @@ public final class JetStreamApi {
      * @param publishers the ways from the control lane to the accounts
      */
     public JetStreamApi(ApiContext context, Function<Account, Publisher> publishers) {
+        this(context, publishers, null);
+    }
+
+    /** The same for a server of a cluster, unless {@code node} is null. */
+    public JetStreamApi(ApiContext context, Function<Account, Publisher> publishers, @Nullable ClusterNode node) {
         this.context = context;
         this.publishers = publishers;
-        this.table = new ApiTable(ApiEndpoints.all(context));
+        this.table =
+                new ApiTable(node == null ? ApiEndpoints.all(context) : ClusterEndpoints.ofAccounts(context, node));
+        this.systemTable = new ApiTable(node == null ? List.of() : ClusterEndpoints.ofSystem(context, node));
+        this.cluster = node == null ? null : new ClusterDispatch(context, node, this::enqueue);
         this.system = new SystemApi(this::accountNamed);
         this.queue = new ApiQueue(context.lane(), context.options(), this::begin);
         context.lane().requireCurrent();
@@ -61,8 +73,9 @@ public final class JetStreamApi {
         context.lane().requireCurrent();
         stopServing(account.name());
         served.put(account.name(), account);
-        account.subscribe(
-                ApiRequest.PREFIX + '>', new ApiSink(context.intake().sinkOf(new AccountReceiver(this, account))));
+        ApiSink sink = new ApiSink(context.intake().sinkOf(new AccountReceiver(this, account)));
+        List<String> subjects = cluster == null || account.account() == null ? List.of(">") : ClusterEndpoints.SUBJECTS;
+        subjects.forEach(subject -> account.subscribe(ApiRequest.PREFIX + subject, sink));
     }
 
     /** Whether an account is served, and has JetStream. */
@@ -135,12 +148,22 @@ public final class JetStreamApi {
     private void receiveBySystem(ApiRequest request) {
         String requester = request.requester();
         if (requester == null) {
-            answer(request, system.answer(request));
+            takeOfSystem(request);
             return;
         }
         ServedAccount asking = served.get(requester);
-        if (asking != null && !asking.isSystem()) {
+        // In a cluster the same request arrives in its own account as well, if that has JetStream.
+        if (asking != null && !asking.isSystem() && (cluster == null || asking.account() == null)) {
             take(request.askedBy(asking));
+        }
+    }
+
+    private void takeOfSystem(ApiRequest request) {
+        ApiEndpoint endpoint = systemTable.find(request.name());
+        if (cluster != null && endpoint != null) {
+            cluster.take(endpoint, request);
+        } else if (cluster == null || request.origin() != null) {
+            answer(request, system.answer(request));
         }
     }
 
@@ -149,6 +172,16 @@ public final class JetStreamApi {
         if (endpoint == null) {
             return;
         }
+        if (cluster == null) {
+            enqueue(endpoint, request);
+        } else if (request.served().account() == null) {
+            answer(request, endpoint.failure(JetStreamError.NOT_ENABLED_FOR_ACCOUNT.toError()));
+        } else {
+            cluster.take(endpoint, request);
+        }
+    }
+
+    private void enqueue(ApiEndpoint endpoint, ApiRequest request) {
         if (!queue.offer(endpoint, request)) {
             dropped++;
         }

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.json.JsonFields;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /** Begins to restore streams. Called on the control lane. */
 final class RestoreApi {
@@ -26,6 +27,17 @@ final class RestoreApi {
     }
 
     private CompletionStage<ApiResponse> restore(ApiRequest request) {
+        return restore(request, config -> {}, (entry, answer) -> CompletableFuture.completedFuture(answer));
+    }
+
+    /**
+     * Begins a restore.
+     *
+     * @param check may refuse the configuration
+     * @param completion gets the restored stream and its answer, on the control lane, and may give another answer
+     */
+    CompletionStage<ApiResponse> restore(
+            ApiRequest request, Consumer<StreamConfig> check, RestoreReceiver.Completion completion) {
         JetStreamAccount account = request.account();
         request.requireBody();
         RestoreRequest wanted = request.read(RestoreRequest.FIELDS, new RestoreRequest());
@@ -36,8 +48,9 @@ final class RestoreApi {
         if (name.indexOf('/') >= 0 || name.indexOf('\\') >= 0) {
             throw JetStreamError.STREAM_NAME_CONTAINS_PATH_SEPARATORS.toException();
         }
+        check.accept(wanted.config);
         RestoreReceiver receiver = new RestoreReceiver(
-                context, request, account.restores().begin(wanted.config), wanted.state.lastSeq(), name);
+                context, request, account.restores().begin(wanted.config), wanted.state.lastSeq(), name, completion);
         return CompletableFuture.completedFuture(ApiResponse.of("stream_restore_response")
                 .member("deliver_subject", receiver.begin())
                 .build());

@@ -12,6 +12,7 @@ import dev.natsbroker.broker.jetstream.engine.StreamRestore;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.jetstream.model.StreamInfo;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.stream.Stream;
@@ -33,6 +34,11 @@ import org.jspecify.annotations.Nullable;
  * like a create request. What is wrong with the archive is reported then. Owned by the control lane.
  */
 final class RestoreReceiver {
+    /** What is still to do when a stream is restored on this server. */
+    interface Completion {
+        CompletableFuture<ApiResponse> complete(StreamEntry restored, ApiResponse answer);
+    }
+
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final byte[] NOTHING = {};
     private static final String TYPE = "stream_create_response";
@@ -43,6 +49,7 @@ final class RestoreReceiver {
     private final long lastSequence;
     private final String name;
     private final String subject;
+    private final Completion completion;
     private final Instant start;
     private final ArchiveReader archive = new ArchiveReader();
     private @Nullable Subscription subscription;
@@ -51,7 +58,14 @@ final class RestoreReceiver {
     private long bytes;
     private boolean ended;
 
-    RestoreReceiver(ApiContext context, ApiRequest request, StreamRestore restore, long lastSequence, String name) {
+    RestoreReceiver(
+            ApiContext context,
+            ApiRequest request,
+            StreamRestore restore,
+            long lastSequence,
+            String name,
+            Completion completion) {
+        this.completion = completion;
         this.context = context;
         this.request = request;
         this.restore = restore;
@@ -169,21 +183,24 @@ final class RestoreReceiver {
         restore.run(this::skipToEnd);
         finished()
                 .thenCompose(StreamApi::whenListening)
-                .thenCompose(entry -> entry.ask(consumers -> {
+                .thenCompose(entry -> announce(entry)
+                        .thenComposeAsync(info -> completion.complete(entry, response(info)), context.lane()))
+                .whenCompleteAsync(
+                        (response, failure) -> answer(reply, response == null ? failure(errorOf(failure)) : response),
+                        context.lane());
+    }
+
+    private CompletableFuture<StreamInfo> announce(StreamEntry entry) {
+        return entry.ask(consumers -> {
                     consumers.advisories().publish(AssetAction.ofStream(name, AssetAction.Action.CREATE));
                     return consumers.whenAllDurable(StreamInfos.of(consumers, false, ""));
-                }))
-                .thenCompose(info -> info)
-                .whenCompleteAsync(
-                        (info, failure) -> answer(
-                                reply,
-                                info == null
-                                        ? failure(errorOf(failure))
-                                        : ApiResponse.of(TYPE)
-                                                .inline(StreamInfos.withoutDomain(StreamInfos.withConfig(
-                                                        info, ApiLevel.shown(info.config(), context.serverVersion()))))
-                                                .build()),
-                        context.lane());
+                })
+                .thenCompose(info -> info);
+    }
+
+    private ApiResponse response(StreamInfo info) {
+        StreamInfo shown = StreamInfos.withConfig(info, ApiLevel.shown(info.config(), context.serverVersion()));
+        return ApiResponse.of(TYPE).inline(StreamInfos.withoutDomain(shown)).build();
     }
 
     private CompletableFuture<StreamEntry> finished() {

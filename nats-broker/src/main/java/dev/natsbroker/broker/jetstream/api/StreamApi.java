@@ -118,7 +118,7 @@ final class StreamApi {
     }
 
     private StreamInfo withLeader(StreamInfo info) {
-        return StreamInfos.withCluster(info, ClusterInfo.ledBy(context.serverName()));
+        return info.cluster() != null ? info : StreamInfos.withCluster(info, ClusterInfo.ledBy(context.serverName()));
     }
 
     private static ApiResponse infoResponse(

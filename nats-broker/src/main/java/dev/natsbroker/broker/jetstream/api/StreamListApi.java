@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Lists streams. Called on the control lane; the streams of a page are asked all at once, each on its lane. */
 final class StreamListApi {
     /** Of all streams on a page. */
-    private static final int SUBJECTS_MAX = 200_000;
+    static final int SUBJECTS_MAX = 200_000;
 
     private final ApiContext context;
 
@@ -51,11 +52,11 @@ final class StreamListApi {
     }
 
     private CompletionStage<ApiResponse> names(ApiRequest request) {
-        return page(request, Page.NAMES).thenApply(StreamListApi::names);
+        return page(request, Page.NAMES).thenApply(page -> names(page, StreamEntry::name));
     }
 
-    private static ApiResponse names(Page<StreamEntry> page) {
-        List<String> names = page.items().stream().map(StreamEntry::name).toList();
+    static <T> ApiResponse names(Page<T> page, Function<T, String> nameOf) {
+        List<String> names = page.items().stream().map(nameOf).toList();
         ApiResponse.Builder response = ApiResponse.of("stream_names_response").members(page.members());
         return (names.isEmpty() ? response.members("\"streams\":null") : response.member("streams", names)).build();
     }

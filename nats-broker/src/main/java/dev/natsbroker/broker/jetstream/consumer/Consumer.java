@@ -186,7 +186,7 @@ public final class Consumer implements StreamListener {
                 context.config().maxDeliver() == 1 ? 0 : pending.redeliveredCount(),
                 isPush ? 0 : requests.count(),
                 pendingCount.value(),
-                null,
+                context.host.cluster(),
                 isPush && push.isOpen(),
                 pauseLeft > 0,
                 pauseLeft,
@@ -374,6 +374,11 @@ public final class Consumer implements StreamListener {
     /** Ends the consumer until the server is started again: waiting clients are notified. */
     public void stop() {
         close("409 Server Shutdown", true);
+    }
+
+    /** Ends the consumer on this server because another one continues it: waiting clients are notified. */
+    public void resign() {
+        close("409 Leadership Change", true);
     }
 
     /**

@@ -2,16 +2,27 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.LimitOptions;
+import dev.natsbroker.broker.jetstream.model.ClusterInfo;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.Subscription;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One account as the streams of one lane see it. Owned by the lane. */
 final class AccountOnLane implements StreamHost {
+    /**
+     * The replicas of a stream.
+     *
+     * @param count how many its configuration asks for, which chooses the tier of the account's limits
+     * @param exist whether other servers hold the stream
+     * @param servers who holds it
+     */
+    record Replicas(int count, boolean exist, Supplier<@Nullable ClusterInfo> servers) {}
+
     private static final byte[] SID = {'0'};
 
     private final Account account;
@@ -21,6 +32,7 @@ final class AccountOnLane implements StreamHost {
     private final AccountResources resources;
     private final MessageHeap heap;
     private final Publisher publisher;
+    private final Replicas replicas;
 
     AccountOnLane(
             Account account,
@@ -28,7 +40,9 @@ final class AccountOnLane implements StreamHost {
             ServerNames server,
             LimitOptions limits,
             AccountResources resources,
-            MessageHeap heap) {
+            MessageHeap heap,
+            Replicas replicas) {
+        this.replicas = replicas;
         this.account = account;
         this.lane = lane;
         this.server = server;
@@ -100,8 +114,18 @@ final class AccountOnLane implements StreamHost {
 
     @Override
     public @Nullable Refusal roomFor(boolean memory, long bytes) {
-        Refusal refusal = resources.roomFor(memory, bytes);
+        Refusal refusal = resources.roomFor(memory, bytes, replicas.count);
         return refusal == null && memory && !heap.hasRoomFor(bytes) ? Refusal.SERVER : refusal;
+    }
+
+    @Override
+    public boolean isReplicated() {
+        return replicas.exist;
+    }
+
+    @Override
+    public @Nullable ClusterInfo cluster() {
+        return replicas.servers.get();
     }
 
     private static byte[] bytes(String text) {

@@ -16,6 +16,7 @@ public final class AccountResources {
     private final StorageUsage server;
     private final AtomicInteger consumers = new AtomicInteger();
     private volatile JetStreamAccountOptions limits;
+    private volatile @Nullable ClusterShare share;
 
     AccountResources(JetStreamAccountOptions limits, StorageUsage server) {
         this.limits = limits;
@@ -50,9 +51,21 @@ public final class AccountResources {
         server.add(memory, bytes);
     }
 
-    /** Why {@code bytes} more cannot be stored, or null if they can. Any thread. */
-    public StreamHost.@Nullable Refusal roomFor(boolean memory, long bytes) {
-        if (!usage.hasRoomFor(memory, bytes)) {
+    /** Takes over what the account uses in the whole cluster, which its limits are about. */
+    public void share(ClusterShare latest) {
+        share = latest;
+    }
+
+    /** The number of consumers on other servers. */
+    int consumersElsewhere() {
+        ClusterShare known = share;
+        return known == null ? 0 : known.consumersElsewhere();
+    }
+
+    /** Why {@code bytes} more cannot be stored in a stream with so many replicas, or null if they can. Any thread. */
+    public StreamHost.@Nullable Refusal roomFor(boolean memory, long bytes, int replicas) {
+        ClusterShare known = share;
+        if (known == null ? !usage.hasRoomFor(memory, bytes) : !known.hasRoomFor(usage, memory, bytes, replicas)) {
             return StreamHost.Refusal.ACCOUNT;
         }
         return server.hasRoomFor(memory, bytes) ? null : StreamHost.Refusal.SERVER;
@@ -61,7 +74,7 @@ public final class AccountResources {
     /** Counts one more consumer, unless there are too many. Any thread. */
     boolean tryAddConsumer() {
         int max = limits.maxConsumers();
-        if (consumers.incrementAndGet() > max && max >= 0) {
+        if (consumers.incrementAndGet() + consumersElsewhere() > max && max >= 0) {
             consumers.decrementAndGet();
             return false;
         }

@@ -84,6 +84,14 @@ public final class ConsumerEntry {
         return consumer.reset(sequence);
     }
 
+    /** Stops the consumer; of its state stays what a restart would find. */
+    KeptConsumer resign() {
+        consumer.resign();
+        consumer.state().restore(consumer.state().snapshot());
+        return new KeptConsumer(
+                new ConsumerDefinition(name(), consumer.created(), config()), consumer.state(), consumer.store());
+    }
+
     /** Deletes the consumer. */
     void delete() {
         consumer.delete();

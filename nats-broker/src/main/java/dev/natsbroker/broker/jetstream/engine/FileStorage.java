@@ -2,11 +2,13 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.jetstream.model.StoreCompression;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.DurableState;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
 import dev.natsbroker.broker.runtime.ServerLog;
+import java.util.List;
 
 /**
  * A stream in files.
@@ -34,6 +36,29 @@ record FileStorage(JetStreamLane lane, LaneLog log, FileStreamStore store) imple
     }
 
     @Override
+    public StreamDefinition definition() {
+        return StreamDefinition.fromBytes(store.meta());
+    }
+
+    @Override
+    public long logPosition() {
+        return log.commands().position();
+    }
+
+    @Override
+    public boolean isReplicated() {
+        return log != lane.local();
+    }
+
+    @Override
+    public List<KeptConsumer> consumers() {
+        return store.recoveredConsumers().stream()
+                .map(each -> new KeptConsumer(
+                        ConsumerDefinition.fromBytes(each.meta()), (ConsumerState) each.state(), each.store()))
+                .toList();
+    }
+
+    @Override
     public void save(StreamDefinition definition) {
         compress(definition.config());
         store.updateMeta(definition.toBytes());
@@ -41,7 +66,10 @@ record FileStorage(JetStreamLane lane, LaneLog log, FileStreamStore store) imple
 
     @Override
     public ConsumerStore consumerStore(ConsumerDefinition definition, DurableState state) {
-        return definition.config().memoryStorage()
+        // The next leader continues all consumers but those of mirrors and sources, which ask for a new one.
+        return (isReplicated()
+                        ? definition.config().direct()
+                        : definition.config().memoryStorage())
                 ? ConsumerStore.NONE
                 : store.createConsumer(definition.name(), definition.toBytes(), state);
     }

@@ -92,6 +92,7 @@ public final class JetStream {
     private final long unwrittenMax;
     private volatile CompletableFuture<Void> restarts = CompletableFuture.completedFuture(null);
     private List<UnreadableStream> unreadable = List.of();
+    private volatile boolean isClustered;
 
     private JetStream(Setup setup, StoreRoot root, StoreSizes sizes, MessageHeap heap) {
         this.heap = heap;
@@ -256,7 +257,21 @@ public final class JetStream {
         String scope =
                 setup.acksOfSecondForm() ? (domain == null ? "_" : domain) + '.' + ShortHash.of(core.name()) : null;
         return new RegistryContext(
-                setup.control(), setup.clock(), this::options, usage, stores, new StreamConsumerFactory(stores, scope));
+                setup.control(),
+                setup.clock(),
+                this::options,
+                usage,
+                stores,
+                new StreamConsumerFactory(stores, scope),
+                isClustered);
+    }
+
+    /** Leaves it to a cluster which streams are served, also of those that are stored here. Called before any account is enabled. */
+    public StreamHosting joinCluster() {
+        isClustered = true;
+        List<JetStreamRecovery.Recovered> stored = new ArrayList<>();
+        unused.accounts().forEach(account -> stored.addAll(unused.take(account)));
+        return new StreamHosting(setup, stores, lanes, stored, root.cluster());
     }
 
     /** The accounts that have JetStream. */

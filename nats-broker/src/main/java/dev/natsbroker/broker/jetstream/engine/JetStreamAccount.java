@@ -276,6 +276,12 @@ public final class JetStreamAccount {
         StreamConfig config = StreamUpdateRules.forUpdate(
                 before, requested, pedantic, StreamRules.lookupIn(this), StreamRules.limitsOf(this));
         requirePlaceFor(config, entry);
+        return change(entry, config);
+    }
+
+    /** Puts a configuration in force that was checked. */
+    public CompletableFuture<StreamEntry> change(StreamEntry entry, StreamConfig config) {
+        StreamConfig before = entry.config();
         entry.config(config);
         resources.reserve(config, AccountResources.reservationOf(before));
         CompletableFuture<StreamEntry> done = new CompletableFuture<>();

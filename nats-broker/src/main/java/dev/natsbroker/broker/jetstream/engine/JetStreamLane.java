@@ -93,6 +93,12 @@ final class JetStreamLane implements JournalLane {
         logs.add(log);
     }
 
+    /** Removes a log that was added, after giving the answers that wait for it. */
+    void remove(LaneLog log) {
+        log.commits().settle();
+        logs.remove(log);
+    }
+
     AccountPublishers publishers() {
         return publishers;
     }

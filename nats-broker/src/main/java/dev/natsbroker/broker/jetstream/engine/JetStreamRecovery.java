@@ -2,7 +2,7 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.jetstream.journal.LogRecovery;
 import dev.natsbroker.broker.jetstream.journal.RecoveryReport;
-import dev.natsbroker.broker.jetstream.store.ConsumerState;
+import dev.natsbroker.broker.jetstream.store.file.ConsumerStates;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.store.file.UnreadableStoreException;
 import dev.natsbroker.broker.json.GoJsonException;
@@ -114,7 +114,7 @@ final class JetStreamRecovery {
     private void open(Path directory, JetStreamLane lane, boolean logsAreWhole) {
         try {
             FileStreamStore store = FileStreamStore.open(
-                    stores.fileContext(lane.local()), directory, (name, meta) -> new ConsumerState(), logsAreWhole);
+                    stores.fileContext(lane.local()), directory, ConsumerStates.USUAL, logsAreWhole);
             found(new Recovered(directory, store, StreamDefinition.fromBytes(store.meta()), lane));
         } catch (UnreadableStoreException | GoJsonException e) {
             lane.streams().decrementAndGet();

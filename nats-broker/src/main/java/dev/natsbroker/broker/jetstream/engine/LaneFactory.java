@@ -67,7 +67,7 @@ public record LaneFactory(
         return lanes;
     }
 
-    private CommitQueue commitsOf(Lane lane) {
+    CommitQueue commitsOf(Lane lane) {
         return new CommitQueue(failure -> report("an answer of " + lane, failure));
     }
 

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.config.JetStreamBatchOptions;
 import dev.natsbroker.broker.config.LimitOptions;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFullException;
+import dev.natsbroker.broker.jetstream.model.ClusterInfo;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.StorageType;
@@ -27,13 +28,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Places streams on lanes, and makes what they are stored in. Thread-safe; slow work of the disk is done by {@code background}, so
  * that neither the control lane nor a stream's lane waits for it.
  */
 final class LaneStores implements StreamStores {
+    /** The servers of a stream on a server that stands alone. */
+    static final Supplier<@Nullable ClusterInfo> NO_CLUSTER = () -> null;
+
     private final List<JetStreamLane> lanes;
     private final StoreRoot root;
     private final Disk disk;
@@ -97,14 +104,20 @@ final class LaneStores implements StreamStores {
 
     @Override
     public CompletableFuture<Stream> open(JetStreamAccount account, StreamConfig config, Instant created) {
-        boolean memory = config.storage() == StorageType.MEMORY;
+        StreamDefinition definition = new StreamDefinition(account.name(), created, config, "");
+        return create(definition, made -> place(made, account, definition, NO_CLUSTER));
+    }
+
+    /** Makes the store of a new stream; {@code use} gets it on its lane. */
+    <T> CompletableFuture<T> create(StreamDefinition definition, Function<StreamStorage, T> use) {
+        boolean memory = definition.config().storage() == StorageType.MEMORY;
         JetStreamLane lane = memory ? leastLoaded() : leastLoadedForFiles();
         lane.streams().incrementAndGet();
         CompletableFuture<StreamStorage> storage = memory
                 ? CompletableFuture.completedFuture(
-                        new MemoryStorage(lane, new MemoryStreamStore(random.nextLong(), heap::add)))
-                : CompletableFuture.supplyAsync(() -> createFiles(lane, account.name(), config, created), background);
-        return storage.thenCompose(made -> lane.lane().ask(() -> place(made, account, config, created)))
+                        new MemoryStorage(lane, new MemoryStreamStore(random.nextLong(), heap::add), definition))
+                : CompletableFuture.supplyAsync(() -> createFiles(lane, definition), background);
+        return storage.thenCompose(made -> lane.lane().ask(() -> use.apply(made)))
                 .whenComplete((stream, failure) -> {
                     if (failure != null) {
                         lane.streams().decrementAndGet();
@@ -112,7 +125,9 @@ final class LaneStores implements StreamStores {
                 });
     }
 
-    private StreamStorage createFiles(JetStreamLane lane, String account, StreamConfig config, Instant created) {
+    private StreamStorage createFiles(JetStreamLane lane, StreamDefinition definition) {
+        String account = definition.account();
+        StreamConfig config = definition.config();
         LaneLog log = lane.local();
         if (!log.takesStreams()) {
             throw JetStreamError.STREAM_STORE_FAILED.toException(
@@ -125,7 +140,7 @@ final class LaneStores implements StreamStores {
                     root.stream(account, config.name()),
                     random.nextLong() & Long.MAX_VALUE,
                     config.name(),
-                    new StreamDefinition(account, created, config).toBytes());
+                    definition.toBytes());
             return new FileStorage(lane, log, store);
         } catch (DiskFullException e) {
             throw new CompletionException(JetStreamError.STORAGE_RESOURCES_EXCEEDED.toException());
@@ -135,17 +150,24 @@ final class LaneStores implements StreamStores {
     }
 
     /** Makes a stream over its store. Called on the lane. */
-    Stream place(StreamStorage storage, JetStreamAccount account, StreamConfig config, Instant created) {
+    Stream place(
+            StreamStorage storage,
+            JetStreamAccount account,
+            StreamDefinition definition,
+            Supplier<@Nullable ClusterInfo> cluster) {
+        StreamConfig config = definition.config();
         storage.begin(config);
+        AccountOnLane.Replicas replicas =
+                new AccountOnLane.Replicas(config.numReplicas(), storage.isReplicated(), cluster);
         AccountOnLane host =
-                new AccountOnLane(account.core(), storage.lane(), server, limits, account.resources(), heap);
-        Stream stream = new Stream(storage.shared(), host, config, created, storage.store());
+                new AccountOnLane(account.core(), storage.lane(), server, limits, account.resources(), heap, replicas);
+        Stream stream = new Stream(storage.shared(), host, config, definition.created(), storage.store());
         stream.ingest().batches(new StreamBatches(stream, batches));
         placed.put(stream, storage);
         return stream;
     }
 
-    private StreamStorage storageOf(Stream stream) {
+    StreamStorage storageOf(Stream stream) {
         StreamStorage storage = placed.get(stream);
         if (storage == null) {
             throw new JetStreamException(stream.storeFailure()); // it was deleted, or is being recovered
@@ -155,7 +177,8 @@ final class LaneStores implements StreamStores {
 
     @Override
     public void saveConfig(JetStreamAccount account, Stream stream, StreamConfig config) {
-        storageOf(stream).save(new StreamDefinition(account.name(), stream.created(), config));
+        StreamStorage storage = storageOf(stream);
+        storage.save(storage.definition().with(config));
     }
 
     @Override

@@ -8,20 +8,48 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
 import dev.natsbroker.broker.runtime.ServerLog;
 
 /** A stream in memory: nothing of it outlives the server. */
-record MemoryStorage(JetStreamLane lane, StreamStore store) implements StreamStorage {
+final class MemoryStorage implements StreamStorage {
+
+    private final JetStreamLane lane;
+    private final StreamStore store;
+    private StreamDefinition definition;
+
+    MemoryStorage(JetStreamLane lane, StreamStore store, StreamDefinition definition) {
+        this.lane = lane;
+        this.store = store;
+        this.definition = definition;
+    }
+
+    @Override
+    public JetStreamLane lane() {
+        return lane;
+    }
+
     @Override
     public StreamLane shared() {
         return lane.shared();
     }
 
     @Override
+    public StreamStore store() {
+        return store;
+    }
+
+    @Override
     public void begin(StreamConfig config) {}
 
     @Override
-    public void save(StreamDefinition definition) {}
+    public StreamDefinition definition() {
+        return definition;
+    }
 
     @Override
-    public ConsumerStore consumerStore(ConsumerDefinition definition, DurableState state) {
+    public void save(StreamDefinition changed) {
+        definition = changed;
+    }
+
+    @Override
+    public ConsumerStore consumerStore(ConsumerDefinition consumer, DurableState state) {
         return ConsumerStore.NONE;
     }
 

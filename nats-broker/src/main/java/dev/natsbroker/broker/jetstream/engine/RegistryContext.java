@@ -14,6 +14,7 @@ import java.util.function.Supplier;
  * @param usage what all accounts together use, and may use
  * @param stores makes and deletes what streams are stored in
  * @param consumers makes consumers
+ * @param isClustered whether the cluster decides which streams there are; the registries hold those that this server leads then
  */
 public record RegistryContext(
         Lane lane,
@@ -21,7 +22,8 @@ public record RegistryContext(
         Supplier<JetStreamOptions> current,
         StorageUsage usage,
         StreamStores stores,
-        StreamConsumerFactory consumers) {
+        StreamConsumerFactory consumers,
+        boolean isClustered) {
     /** The options of JetStream in force. */
     public JetStreamOptions options() {
         return current.get();

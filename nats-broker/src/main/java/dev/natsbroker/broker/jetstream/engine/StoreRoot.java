@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     reserve                                space for the day on which the disk is full
  *     journal/lane-0/…                       what the lanes have done since the last checkpoint
  *     accounts/&lt;account&gt;/streams/&lt;stream&gt;/   one folder for each file stream
+ *     cluster/…                              what the server holds together with others
  * </pre>
  */
 final class StoreRoot implements AutoCloseable {
@@ -65,6 +66,10 @@ final class StoreRoot implements AutoCloseable {
 
     Path journal() {
         return root.resolve("journal");
+    }
+
+    Path cluster() {
+        return root.resolve("cluster");
     }
 
     Path reserve() {

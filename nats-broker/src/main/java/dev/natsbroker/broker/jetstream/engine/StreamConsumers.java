@@ -37,6 +37,7 @@ public final class StreamConsumers {
     private final Map<String, ConsumerEntry> consumers = new TreeMap<>(Utf8Order.INSTANCE);
     private volatile List<ConsumerEntry> snapshot = List.of();
     private boolean deleted;
+    private boolean hasResigned;
     /** The log position after the last consumer was created or deleted. */
     private long changed;
 
@@ -108,8 +109,18 @@ public final class StreamConsumers {
                 new ConsumerDefinition(name, stream.lane().clock().now(), archive.config());
         ConsumerState state = archive.state().toState();
         ConsumerStore store = entry.account().context().stores().consumerStore(stream, definition, state);
+        resume(new KeptConsumer(definition, state, store));
+    }
+
+    /** Lets a consumer continue where it was. */
+    void resume(KeptConsumer kept) {
+        String name = kept.definition().name();
         consumers.put(
-                name, entry.account().context().consumers().resume(stream, definition, state, store, () -> idle(name)));
+                name,
+                entry.account()
+                        .context()
+                        .consumers()
+                        .resume(stream, kept.definition(), kept.state(), kept.store(), () -> idle(name)));
         entry.account().resources().addConsumer();
         snapshot = List.copyOf(consumers.values());
     }
@@ -269,16 +280,40 @@ public final class StreamConsumers {
         try {
             stream.stop(false);
         } finally {
-            stream.host().addUsage(false, -stream.store().bytes());
+            stream.usage().release();
             consumers.values().forEach(each -> entry.account().resources().removeConsumer());
             consumers.clear();
             snapshot = List.of();
         }
     }
 
+    /** Stops the stream and its consumers, because another server may continue them; returns the consumers. */
+    List<KeptConsumer> resign() {
+        hasResigned = true;
+        try {
+            stream.purges().stop(false); // first: the consumers have to follow a purge that ends now
+            return consumers.values().stream().map(ConsumerEntry::resign).toList();
+        } finally {
+            discard();
+        }
+    }
+
+    /** Fails if this server has stopped leading the stream. */
+    StreamConsumers requireLed() {
+        if (hasResigned) {
+            throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
+        }
+        return this;
+    }
+
+    /** Fails if a new configuration of the stream has limits that its consumers violate. */
+    public void requireFit(StreamConfig config) {
+        ConsumerChecks.requireFit(config, stream.config(), consumers.values());
+    }
+
     /** Puts a checked configuration of the stream in force; completed when that is durable. */
     CompletableFuture<Boolean> updateStream(StreamConfig config) {
-        ConsumerChecks.requireFit(config, stream.config(), consumers.values());
+        requireFit(config);
         StreamConfig inForce = config.inForce();
         entry.account()
                 .context()

@@ -16,13 +16,20 @@ import tools.jackson.core.JsonGenerator;
  * @param account the name of its account
  * @param created when it was made
  * @param config its configuration
+ * @param assignment under which name a cluster knows this copy of the stream; empty if none does
  */
-public record StreamDefinition(String account, Instant created, StreamConfig config) implements JsonWritable {
+public record StreamDefinition(String account, Instant created, StreamConfig config, String assignment)
+        implements JsonWritable {
     private static final JsonFields<StreamDefinition, Draft> FIELDS = JsonFields.<StreamDefinition, Draft>of(
                     "StreamDefinition")
             .field("account", JsonType.TEXT, StreamDefinition::account, (draft, value) -> draft.account = value)
             .field("created", JsonType.TIME, StreamDefinition::created, (draft, value) -> draft.created = value)
             .field("config", StreamConfig.jsonType(), StreamDefinition::config, (draft, value) -> draft.config = value)
+            .optional(
+                    "assignment",
+                    JsonType.TEXT,
+                    StreamDefinition::assignment,
+                    (draft, value) -> draft.assignment = value)
             .build();
 
     /**
@@ -32,7 +39,12 @@ public record StreamDefinition(String account, Instant created, StreamConfig con
      */
     public static StreamDefinition fromBytes(byte[] bytes) {
         Draft draft = GoJsonReader.read(bytes, GoJsonReader.Unknown.IGNORE, FIELDS, new Draft());
-        return new StreamDefinition(draft.account, draft.created, draft.config);
+        return new StreamDefinition(draft.account, draft.created, draft.config, draft.assignment);
+    }
+
+    /** The same stream with another configuration. */
+    StreamDefinition with(StreamConfig changed) {
+        return new StreamDefinition(account, created, changed, assignment);
     }
 
     /** The bytes to keep. */
@@ -47,6 +59,7 @@ public record StreamDefinition(String account, Instant created, StreamConfig con
 
     private static final class Draft {
         private String account = "";
+        private String assignment = "";
         private Instant created = GoTime.ZERO;
         private StreamConfig config = StreamConfig.builder().build();
     }

@@ -33,7 +33,7 @@ public final class StreamInfos {
                 stream.created(),
                 state(consumers, deletedDetails, subjectsFilter),
                 domain == null ? "" : domain,
-                null,
+                stream.host().cluster(),
                 stream.mirrorInfo(),
                 stream.sourceInfos(),
                 List.of(),

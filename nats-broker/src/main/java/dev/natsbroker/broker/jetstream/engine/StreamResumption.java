@@ -1,8 +1,6 @@
 package dev.natsbroker.broker.jetstream.engine;
 
-import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
-import dev.natsbroker.broker.jetstream.store.file.RecoveredConsumer;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.runtime.ServerLog;
@@ -38,16 +36,16 @@ final class StreamResumption {
         StreamDefinition definition = recovered.definition();
         JetStreamLane lane = recovered.lane();
         FileStorage storage = new FileStorage(lane, lane.local(), recovered.store());
-        Stream stream = stores.place(storage, account, definition.config(), definition.created());
+        Stream stream = stores.place(storage, account, definition, LaneStores.NO_CLUSTER);
         List<ConsumerEntry> consumers = new ArrayList<>();
-        for (RecoveredConsumer each : recovered.store().recoveredConsumers()) {
-            ConsumerDefinition consumer = ConsumerDefinition.fromBytes(each.meta());
+        for (KeptConsumer each : storage.consumers()) {
+            ConsumerDefinition consumer = each.definition();
             consumers.add(account.context()
                     .consumers()
                     .resume(
                             stream,
                             consumer,
-                            (ConsumerState) each.state(),
+                            each.state(),
                             each.store(),
                             () -> idle(account, stream, consumer.name())));
         }

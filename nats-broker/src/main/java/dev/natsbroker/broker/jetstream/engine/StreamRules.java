@@ -8,13 +8,18 @@ import dev.natsbroker.broker.jetstream.rules.StreamLookup;
 import org.jspecify.annotations.Nullable;
 
 /** What the rules of configurations have to know of an account. */
-final class StreamRules {
+public final class StreamRules {
     private StreamRules() {}
 
     /** The limits of server and account. Any thread. */
     static ServerLimits limitsOf(JetStreamAccount account) {
+        return limitsOf(account, account.resources().limits());
+    }
+
+    /** The same with the limits of one of the account's tiers. */
+    public static ServerLimits limitsOf(JetStreamAccount account, JetStreamAccountOptions own) {
         JetStreamLimitOptions server = account.context().options().limits();
-        JetStreamAccountOptions own = account.resources().limits();
+
         return new ServerLimits(
                 server.duplicateWindow().toNanos(),
                 server.maxAckPending(),
@@ -22,7 +27,8 @@ final class StreamRules {
                 own.maxBytesRequired(),
                 own.diskMaxStreamBytes(),
                 own.memoryMaxStreamBytes(),
-                own.maxAckPending());
+                own.maxAckPending(),
+                account.context().isClustered());
     }
 
     /** The streams of the account. */

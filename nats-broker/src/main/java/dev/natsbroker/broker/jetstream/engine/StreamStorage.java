@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.store.DurableState;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
 import dev.natsbroker.broker.runtime.ServerLog;
+import java.util.List;
 
 /** Where a stream lives: its store, and the lane and log it shares with others. Called on that lane, except for {@link #lane}. */
 interface StreamStorage {
@@ -20,6 +21,24 @@ interface StreamStorage {
 
     /** Puts what concerns the store of a new or recovered stream's configuration in force; the stream is used from now on. */
     void begin(StreamConfig config);
+
+    /** What was saved last. */
+    StreamDefinition definition();
+
+    /** Whether other servers hold the same. */
+    default boolean isReplicated() {
+        return false;
+    }
+
+    /** The position after the last entry of the log; 0 without one. */
+    default long logPosition() {
+        return 0;
+    }
+
+    /** The consumers that the store keeps. */
+    default List<KeptConsumer> consumers() {
+        return List.of();
+    }
 
     /** Logs a changed definition of the stream and puts what concerns the store in force. */
     void save(StreamDefinition definition);

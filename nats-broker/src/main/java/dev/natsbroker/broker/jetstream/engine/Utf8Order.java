@@ -5,8 +5,9 @@ import java.util.Arrays;
 import java.util.Comparator;
 
 /** Sorts names by their bytes, as lists of the API are. */
-final class Utf8Order {
-    static final Comparator<String> INSTANCE =
+public final class Utf8Order {
+    /** The order. */
+    public static final Comparator<String> INSTANCE =
             (a, b) -> Arrays.compareUnsigned(a.getBytes(StandardCharsets.UTF_8), b.getBytes(StandardCharsets.UTF_8));
 
     private Utf8Order() {}

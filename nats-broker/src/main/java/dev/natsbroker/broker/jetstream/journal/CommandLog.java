@@ -30,4 +30,13 @@ public interface CommandLog {
     default boolean hasFailed() {
         return false;
     }
+
+    /** Notifies the log that a store has failed and takes no more changes. Any thread may call it. */
+    default void assetFailed(Throwable cause) {}
+
+    /**
+     * Notifies the log that a store has found damage, before the store gives up what is hit. A log whose assets have sound copies elsewhere
+     * throws, so that nobody sees the loss.
+     */
+    default void assetDamaged(String finding) {}
 }

@@ -24,6 +24,7 @@ import tools.jackson.core.JsonGenerator;
  * @param systemAccount whether traffic uses the system account
  * @param trafficAccount account of the traffic
  * @param replicas the others
+ * @param desired where it is moving, or null
  */
 public record ClusterInfo(
         String name,
@@ -32,7 +33,8 @@ public record ClusterInfo(
         @Nullable Instant leaderSince,
         boolean systemAccount,
         String trafficAccount,
-        List<PeerInfo> replicas)
+        List<PeerInfo> replicas,
+        @Nullable DesiredCluster desired)
         implements JsonWritable {
     /** The members in the order of the reference, for responses that have them among others. */
     public static final JsonFields<ClusterInfo, Void> FIELDS = JsonFields.<ClusterInfo, Void>of("server.ClusterInfo")
@@ -43,6 +45,7 @@ public record ClusterInfo(
             .optional("system_account", BOOL, ClusterInfo::systemAccount)
             .optional("traffic_account", TEXT, ClusterInfo::trafficAccount)
             .optional("replicas", listOf(PeerInfo.JSON, "*server.PeerInfo"), ClusterInfo::replicas)
+            .optional("desired", pointerTo(DesiredCluster.JSON), ClusterInfo::desired)
             .build();
 
     static final JsonType<ClusterInfo> JSON = JsonType.object(FIELDS);
@@ -53,7 +56,7 @@ public record ClusterInfo(
 
     /** Of a single server. */
     public static ClusterInfo ledBy(String server) {
-        return new ClusterInfo("", "", server, null, false, "", List.of());
+        return new ClusterInfo("", "", server, null, false, "", List.of(), null);
     }
 
     @Override

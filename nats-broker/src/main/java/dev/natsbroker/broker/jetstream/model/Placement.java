@@ -21,7 +21,8 @@ public record Placement(String cluster, List<String> tags, String preferred) {
             .optional("preferred", TEXT, Placement::preferred, (draft, value) -> draft.preferred = value)
             .build();
 
-    static final JsonType<Placement> JSON = JsonType.object(FIELDS, Draft::new, Draft::finish);
+    /** For the fields of requests. */
+    public static final JsonType<Placement> JSON = JsonType.object(FIELDS, Draft::new, Draft::finish);
 
     public Placement {
         tags = List.copyOf(tags);

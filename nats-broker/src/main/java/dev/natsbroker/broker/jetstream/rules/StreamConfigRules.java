@@ -46,7 +46,7 @@ public final class StreamConfigRules {
     public static StreamConfig forCreate(
             StreamConfig request, boolean isPedantic, StreamLookup streams, ServerLimits limits) {
         StreamConfig config = checked(request, isPedantic, streams, limits);
-        refuseIf(config.numReplicas() > 1, JetStreamError.STREAM_REPLICAS_NOT_SUPPORTED);
+        refuseIf(config.numReplicas() > 1 && !limits.isClustered(), JetStreamError.STREAM_REPLICAS_NOT_SUPPORTED);
         return ApiLevel.stored(config);
     }
 

@@ -33,7 +33,7 @@ public final class StreamUpdateRules {
             StreamConfig old, StreamConfig request, boolean isPedantic, StreamLookup streams, ServerLimits limits) {
         StreamConfig config = StreamConfigRules.checked(request, isPedantic, streams, limits);
         refuseIf(!config.name().equals(old.name()), "stream configuration name must match original");
-        refuseIf(config.numReplicas() > 1, JetStreamError.STREAM_REPLICAS_NOT_SUPPORTED);
+        refuseIf(config.numReplicas() > 1 && !limits.isClustered(), JetStreamError.STREAM_REPLICAS_NOT_SUPPORTED);
         refuseIf(config.storage() != old.storage(), CAN_NOT + "change storage type");
         checkRetention(old, config);
         refuseIf(old.sealed() && !config.sealed(), CAN_NOT + "unseal a sealed stream");

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.monitoring.jetstream;
 
+import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.LaneFigures;
@@ -12,6 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** What is wrong with JetStream: the same list for {@code /healthz}, {@code /jsz} and the application's health. */
 public final class JetStreamProblems {
@@ -22,7 +24,7 @@ public final class JetStreamProblems {
         LaneInquiry inquiry = new LaneInquiry();
         Map<StreamEntry, StreamFigures> figures = inquiry.ask(allStreams(view.engine()), StreamFigures::of);
         Collection<LaneFigures> lanes = inquiry.lanes(view.engine()).values();
-        return find(view.engine(), inquiry, lanes, figures).stream()
+        return find(view, inquiry, lanes, figures).stream()
                 .map(problem ->
                         problem.detail().isEmpty() ? problem.error() : problem.error() + ": " + problem.detail())
                 .toList();
@@ -39,15 +41,36 @@ public final class JetStreamProblems {
 
     /** All problems: of the server, of stored streams and of those that {@code figures} tell of. */
     public static List<JetStreamProblem> find(
-            JetStream engine,
+            JetStreamView view,
             LaneInquiry inquiry,
             Collection<LaneFigures> lanes,
             Map<StreamEntry, StreamFigures> figures) {
+        JetStream engine = view.engine();
         List<JetStreamProblem> problems = new ArrayList<>(failedWrites(engine));
+        problems.addAll(ofCluster(inquiry.cluster(view), (account, stream) -> true));
         problems.addAll(fullDisk(lanes));
         problems.addAll(unreadable(engine, (account, stream) -> true));
         problems.addAll(ofStreams(figures));
         inquiry.silentLanes().forEach(lane -> problems.add(silent(lane)));
+        return problems;
+    }
+
+    /** What keeps the server from being current with the meta group, or else with the streams that {@code wanted} asks for. */
+    public static List<JetStreamProblem> ofCluster(
+            @Nullable ClusterFigures cluster, BiPredicate<String, String> wanted) {
+        if (cluster == null) {
+            return List.of();
+        }
+        String ofMeta = cluster.metaProblem();
+        if (ofMeta != null) {
+            return List.of(JetStreamProblem.ofServer(ofMeta, ""));
+        }
+        List<JetStreamProblem> problems = new ArrayList<>();
+        cluster.streamProblems().forEach((key, problem) -> {
+            if (wanted.test(key.account(), key.name())) {
+                problems.add(JetStreamProblem.ofStream(key.account(), key.name(), "is not current: " + problem, ""));
+            }
+        });
         return problems;
     }
 

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.engine.LaneFigures;
 import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.model.ConsumerInfo;
+import dev.natsbroker.broker.monitoring.JetStreamView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -62,7 +63,8 @@ public record JetStreamSurvey(
     private record Whole(StreamFigures stream, Map<String, ConsumerFigures> consumers) {}
 
     /** Asks all lanes; waits up to two seconds. Of a lane that does not answer it tells what {@code before} told. */
-    public static JetStreamSurvey of(JetStream engine, JetStreamMeterOptions limits, JetStreamSurvey before) {
+    public static JetStreamSurvey of(JetStreamView view, JetStreamMeterOptions limits, JetStreamSurvey before) {
+        JetStream engine = view.engine();
         LaneInquiry inquiry = new LaneInquiry();
         Map<Integer, LaneFigures> lanes = new LinkedHashMap<>(before.lanes);
         lanes.putAll(inquiry.lanes(engine));
@@ -81,7 +83,7 @@ public record JetStreamSurvey(
                 largest(named(streams), Comparator.comparingLong(StreamFigures::messages), limits.maxStreams()),
                 largest(consumers, Comparator.comparingLong(ConsumerFigures::load), limits.maxConsumers()),
                 lanes,
-                JetStreamProblems.find(engine, inquiry, lanes.values(), streams).size());
+                JetStreamProblems.find(view, inquiry, lanes.values(), streams).size());
     }
 
     /** Called on the stream's lane. */

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.monitoring.jetstream;
 import dev.natsbroker.broker.config.JetStreamBatchOptions;
 import dev.natsbroker.broker.config.JetStreamLimitOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
+import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.jetstream.engine.AccountResources;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.StorageUsage;
@@ -13,11 +14,14 @@ import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
 /** JetStream as {@code /varz} shows it, and as {@code /jsz} begins. */
-public record JetStreamVarz(Config config, Stats stats, Limits limits) {
+public record JetStreamVarz(
+        Config config, Stats stats, @OmitEmpty @Nullable MetaCluster meta, Limits limits) {
     public static JetStreamVarz of(JetStreamView view) {
+        ClusterFigures cluster = new LaneInquiry().cluster(view);
         return new JetStreamVarz(
                 Config.of(view.engine()),
-                Stats.ofServer(view),
+                Stats.ofServer(view, cluster == null ? 0 : cluster.groups().size() + 1),
+                cluster == null ? null : MetaCluster.of(cluster),
                 Limits.of(view.engine().options().limits()));
     }
 
@@ -35,6 +39,7 @@ public record JetStreamVarz(Config config, Stats stats, Limits limits) {
                         config.uniqueTag(),
                         config.strict()),
                 stats,
+                meta,
                 limits);
     }
 
@@ -82,7 +87,7 @@ public record JetStreamVarz(Config config, Stats stats, Limits limits) {
             ApiStats api) {
         static final Stats NONE = new Stats(0, 0, BigInteger.ZERO, BigInteger.ZERO, 0, 0, new ApiStats(0, 0, 0, 0));
 
-        static Stats ofServer(JetStreamView view) {
+        static Stats ofServer(JetStreamView view, int groups) {
             StorageUsage usage = view.engine().usage();
             return new Stats(
                     usage.used(true),
@@ -90,7 +95,7 @@ public record JetStreamVarz(Config config, Stats stats, Limits limits) {
                     BigInteger.valueOf(usage.reserved(true)),
                     BigInteger.valueOf(usage.reserved(false)),
                     view.engine().accounts().size(),
-                    0,
+                    groups,
                     view.api());
         }
 

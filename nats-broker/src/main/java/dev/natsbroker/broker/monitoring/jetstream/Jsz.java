@@ -25,6 +25,7 @@ record Jsz(
         JetStreamVarz.Config config,
         @OmitEmpty JetStreamVarz.@Nullable Limits limits,
         @JsonUnwrapped Totals totals,
+        @OmitEmpty @Nullable MetaCluster metaCluster,
         @OmitEmpty List<AccountDetail> accountDetails,
         int total,
         @JsonUnwrapped Own own) {

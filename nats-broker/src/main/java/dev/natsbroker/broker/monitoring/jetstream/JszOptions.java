@@ -12,6 +12,8 @@ import dev.natsbroker.broker.monitoring.Query;
  * @param directConsumers whether consumers are shown that feed other streams
  * @param config whether configurations are shown
  * @param raft whether the answer says how many streams and consumers are led here
+ * @param metaLeaderOnly whether only the meta leader shows accounts and streams
+ * @param streamLeaderOnly whether only streams are shown that this server leads
  */
 public record JszOptions(
         String account,
@@ -21,6 +23,8 @@ public record JszOptions(
         boolean directConsumers,
         boolean config,
         boolean raft,
+        boolean metaLeaderOnly,
+        boolean streamLeaderOnly,
         long offset,
         long limit) {
     private static final long DEFAULT_LIMIT = 1024;
@@ -33,9 +37,9 @@ public record JszOptions(
         boolean config = query.flag("config");
         long offset = query.integer("offset");
         long limit = query.integer("limit");
-        query.flag("leader-only"); // this server leads all that it has
+        boolean metaLeaderOnly = query.flag("leader-only");
         boolean raft = query.flag("raft");
-        query.flag("stream-leader-only");
+        boolean streamLeaderOnly = query.flag("stream-leader-only");
         String account = query.text("acc");
         boolean withStreams = streams || consumers;
         return new JszOptions(
@@ -46,6 +50,8 @@ public record JszOptions(
                 directConsumers,
                 config,
                 raft,
+                metaLeaderOnly,
+                streamLeaderOnly,
                 Math.max(0, offset),
                 limit <= 0 ? DEFAULT_LIMIT : limit);
     }

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.monitoring.jetstream;
 
+import dev.natsbroker.broker.jetstream.cluster.FollowedStream;
 import dev.natsbroker.broker.jetstream.engine.ConsumerEntry;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
@@ -19,6 +20,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Collects {@link Jsz} from a running broker. Thread-safe; waits up to two seconds for the streams. */
 public final class JszSource {
@@ -42,6 +44,7 @@ public final class JszSource {
                 JetStreamVarz.Config.NONE,
                 null,
                 Jsz.Totals.NONE,
+                null,
                 List.of(),
                 0,
                 Jsz.Own.NONE);
@@ -53,10 +56,16 @@ public final class JszSource {
         Collection<LaneFigures> lanes = inquiry.lanes(engine).values();
         List<StreamEntry> streams = JetStreamProblems.allStreams(engine);
         Map<StreamEntry, StreamFigures> figures = inquiry.ask(streams, StreamFigures::of);
-        List<Jsz.AccountDetail> details = chosen(engine, options).stream()
-                .map(account -> detail(account, jetStream, options, inquiry))
-                .toList();
+        List<FollowedStream> followed = inquiry.followed(jetStream, (account, stream) -> true);
         JetStreamVarz general = JetStreamVarz.of(jetStream);
+        MetaCluster meta = general.meta();
+        boolean showsAccounts =
+                !options.metaLeaderOnly() || meta == null || meta.leader().equals(view.serverName());
+        List<Jsz.AccountDetail> details = showsAccounts
+                ? chosen(engine, options).stream()
+                        .map(account -> detail(account, jetStream, options, inquiry, followed))
+                        .toList()
+                : List.of();
         return new Jsz(
                 general.stats(),
                 view.serverId(),
@@ -64,10 +73,11 @@ public final class JszSource {
                 false,
                 general.config(),
                 general.limits(),
-                totals(streams, figures, options.raft()),
+                withFollowed(totals(streams, figures, options.raft()), followed),
+                meta,
                 details,
                 engine.accounts().size(),
-                own(engine, lanes, JetStreamProblems.find(engine, inquiry, lanes, figures)));
+                own(engine, lanes, JetStreamProblems.find(jetStream, inquiry, lanes, figures)));
     }
 
     private static Jsz.Own own(JetStream engine, Collection<LaneFigures> lanes, List<JetStreamProblem> problems) {
@@ -111,6 +121,25 @@ public final class JszSource {
                 streams.size(), leaders ? streams.size() : 0, consumers, leaders ? consumers : 0, messages, bytes);
     }
 
+    private static Jsz.Totals withFollowed(Jsz.Totals led, List<FollowedStream> followed) {
+        return new Jsz.Totals(
+                led.streams() + followed.size(),
+                led.streamsLeader(),
+                led.consumers()
+                        + followed.stream()
+                                .mapToInt(each -> each.consumers().size())
+                                .sum(),
+                led.consumersLeader(),
+                led.messages()
+                        + followed.stream()
+                                .mapToLong(each -> each.info().state().messages())
+                                .sum(),
+                led.bytes()
+                        + followed.stream()
+                                .mapToLong(each -> each.info().state().bytes())
+                                .sum());
+    }
+
     private static Jsz.Journal journal(int laneCount, Collection<LaneFigures> lanes) {
         JournalFigures sum = JournalFigures.NONE;
         int waiting = 0;
@@ -129,11 +158,20 @@ public final class JszSource {
     }
 
     private Jsz.AccountDetail detail(
-            JetStreamAccount account, JetStreamView jetStream, JszOptions options, LaneInquiry inquiry) {
-        List<Jsz.StreamDetail> streams = options.streams()
-                ? List.copyOf(inquiry.ask(account.snapshot(), consumers -> stream(consumers, options))
-                        .values())
-                : List.of();
+            JetStreamAccount account,
+            JetStreamView jetStream,
+            JszOptions options,
+            LaneInquiry inquiry,
+            List<FollowedStream> followed) {
+        List<Jsz.StreamDetail> streams = new ArrayList<>();
+        if (options.streams()) {
+            streams.addAll(inquiry.ask(account.snapshot(), consumers -> stream(consumers, options))
+                    .values());
+            followed.stream()
+                    .filter(each ->
+                            !options.streamLeaderOnly() && each.account().equals(account.name()))
+                    .forEach(each -> streams.add(stream(each.info(), options, List.of(), List.of())));
+        }
         return new Jsz.AccountDetail(
                 account.name(),
                 account.name(),
@@ -153,10 +191,15 @@ public final class JszSource {
                 (isDirect ? direct : clients).add(options.config() ? told : told.withoutConfig());
             }
         }
+        return stream(info, options, clients, direct);
+    }
+
+    private Jsz.StreamDetail stream(
+            StreamInfo info, JszOptions options, List<ConsumerInfo> clients, List<ConsumerInfo> direct) {
         return new Jsz.StreamDetail(
                 info.config().name(),
                 info.created(),
-                ClusterInfo.ledBy(view.serverName()),
+                Objects.requireNonNullElse(info.cluster(), ClusterInfo.ledBy(view.serverName())),
                 options.config() ? info.config() : null,
                 info.state(),
                 clients,

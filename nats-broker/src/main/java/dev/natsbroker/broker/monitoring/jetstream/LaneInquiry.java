@@ -1,10 +1,14 @@
 package dev.natsbroker.broker.monitoring.jetstream;
 
+import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
+import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
+import dev.natsbroker.broker.jetstream.cluster.FollowedStream;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.LaneFigures;
 import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.stream.Stream;
+import dev.natsbroker.broker.monitoring.JetStreamView;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -16,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class LaneInquiry {
     /** How long all answers together may take. */
     static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    private static final String CONTROL_LANE = "nats-control";
 
     private final Set<String> silentLanes = new LinkedHashSet<>();
     private final long deadline;
@@ -74,6 +81,20 @@ public final class LaneInquiry {
             }
         }
         return answers;
+    }
+
+    /** The server's part in its JetStream cluster; null if it stands alone, or does not answer. */
+    public @Nullable ClusterFigures cluster(JetStreamView view) {
+        ClusterNode node = view.cluster();
+        return node == null ? null : await(node.figures(), CONTROL_LANE);
+    }
+
+    /** The streams that the server follows, of those that are wanted by their account and name. */
+    public List<FollowedStream> followed(JetStreamView view, BiPredicate<String, String> wanted) {
+        ClusterNode node = view.cluster();
+        List<FollowedStream> streams =
+                node == null ? null : await(node.followed(key -> wanted.test(key.account(), key.name())), CONTROL_LANE);
+        return streams == null ? List.of() : streams;
     }
 
     /** The answer; null if {@code lane} does not give it in time, or cannot. */

@@ -1,11 +1,13 @@
 package dev.natsbroker.broker.monitoring.meters;
 
 import dev.natsbroker.broker.config.JetStreamMeterOptions;
+import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.jetstream.engine.LaneFigures;
 import dev.natsbroker.broker.jetstream.engine.StorageUsage;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamSurvey;
+import dev.natsbroker.broker.monitoring.jetstream.LaneInquiry;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
@@ -16,9 +18,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The figures of JetStream as meters {@code nats.broker.jetstream.…}. The lanes are asked when a meter is read, but not more often
@@ -38,6 +42,7 @@ final class JetStreamMeters implements AutoCloseable {
     private final ReentrantLock looking = new ReentrantLock();
     private volatile JetStreamSurvey survey = JetStreamSurvey.NONE;
     private volatile Instant lookedAt = Instant.MIN;
+    private volatile @Nullable ClusterFigures cluster;
     private volatile boolean closed;
 
     JetStreamMeters(BrokerView broker, JetStreamView view, MeterRegistry registry) {
@@ -86,6 +91,9 @@ final class JetStreamMeters implements AutoCloseable {
                 each -> view.api().errors());
         for (int lane = 0; lane < view.engine().laneCount(); lane++) {
             bindLane(lane);
+        }
+        if (view.cluster() != null) {
+            meters.addAll(new ReplicationMeters(this::currentCluster).bind(registry));
         }
         current();
     }
@@ -158,6 +166,11 @@ final class JetStreamMeters implements AutoCloseable {
         return survey;
     }
 
+    private ClusterFigures currentCluster() {
+        current();
+        return Objects.requireNonNullElse(cluster, ClusterFigures.UNFOUNDED);
+    }
+
     private boolean isStale() {
         Instant last = lookedAt;
         return last.equals(Instant.MIN)
@@ -167,7 +180,8 @@ final class JetStreamMeters implements AutoCloseable {
     private void look() {
         if (isStale()) {
             lookedAt = broker.now(); // first: what is registered below may be read at once
-            survey = JetStreamSurvey.of(view.engine(), options, survey);
+            survey = JetStreamSurvey.of(view, options, survey);
+            cluster = new LaneInquiry().cluster(view);
             assets.show(survey);
         }
     }

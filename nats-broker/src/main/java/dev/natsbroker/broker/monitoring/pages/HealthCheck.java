@@ -46,7 +46,7 @@ public final class HealthCheck {
         }
         boolean enabledOnly = query.flag("js-enabled") | query.flag("js-enabled-only");
         boolean serverOnly = query.flag("js-server-only");
-        query.flag("js-meta-only");
+        boolean metaOnly = query.flag("js-meta-only");
         boolean details = query.flag("details");
         if (isGiven(query, "stream") && !isGiven(query, "account")) {
             return incomplete("account", "stream", details);
@@ -58,9 +58,29 @@ public final class HealthCheck {
             return failed(NOT_READY, "CONNECTION", "failed to be ready for connections after 1ms: server", details);
         }
         JetStreamView jetStream = view.jetStream();
-        return jetStream == null
-                ? answer(ofMemory(), details)
-                : check(jetStream.engine(), enabledOnly || serverOnly, Asset.of(query), details);
+        if (jetStream == null) {
+            return answer(ofMemory(), details);
+        }
+        Asset asset = Asset.of(query);
+        List<JetStreamProblem> ofCluster = enabledOnly || serverOnly
+                ? List.of()
+                : JetStreamProblems.ofCluster(
+                        new LaneInquiry().cluster(jetStream),
+                        (account, stream) -> !metaOnly && asset.includes(account, stream));
+        boolean skipsStreams =
+                enabledOnly || serverOnly || metaOnly && jetStream.cluster() != null || isFollowed(jetStream, asset);
+        return ofCluster.isEmpty()
+                ? check(jetStream.engine(), skipsStreams, asset, details)
+                : answer(ofCluster, details);
+    }
+
+    /** Whether one stream or consumer is asked for, of which this server has a replica that does not lead. */
+    private static boolean isFollowed(JetStreamView jetStream, Asset asset) {
+        return !asset.stream().isEmpty()
+                && new LaneInquiry()
+                        .followed(jetStream, asset::includes).stream()
+                                .anyMatch(stream -> asset.consumer().isEmpty()
+                                        || stream.consumers().contains(asset.consumer()));
     }
 
     private List<JetStreamProblem> ofMemory() {

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.monitoring.ProcessFigures;
 import dev.natsbroker.broker.monitoring.Query;
 import dev.natsbroker.broker.monitoring.jetstream.JszOptions;
 import dev.natsbroker.broker.monitoring.jetstream.JszSource;
+import dev.natsbroker.broker.monitoring.jetstream.RaftzSource;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -20,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MonitoringPages implements Pages {
     private static final int BAD_REQUEST = 400;
-    private static final int NOT_FOUND = 404;
 
     private static final String SUBSZ = "/subsz";
 
@@ -78,7 +78,7 @@ public final class MonitoringPages implements Pages {
         addCounted("/leafz", new LeafzSource(view)::read);
         JszSource jsz = new JszSource(view);
         addCounted("/jsz", query -> Page.json(jsz.read(JszOptions.of(query))));
-        byPath.put("/raftz", (query, counted) -> Page.text(NOT_FOUND, "No Raft nodes registered"));
+        byPath.put("/raftz", (query, counted) -> new RaftzSource(view).read(query));
     }
 
     private void addInternals(BrokerView view) {

@@ -69,7 +69,8 @@ final class ApiFixture implements AutoCloseable {
                 () -> options,
                 new StorageUsage(options.maxMemoryBytes(), options.maxFileBytes()),
                 stores,
-                new StreamConsumerFactory(stores, null));
+                new StreamConsumerFactory(stores, null),
+                false);
         ApiContext context = new ApiContext(
                 control.lane,
                 control.intake,

@@ -85,6 +85,6 @@ final class TestHost implements StreamHost {
 
     @Override
     public @Nullable Refusal roomFor(boolean memory, long bytes) {
-        return account.resources().roomFor(memory, bytes);
+        return account.resources().roomFor(memory, bytes, 1);
     }
 }

@@ -76,12 +76,12 @@ final class Consumers {
 
     private final StreamCore core;
     private final JournalEntries entries;
-    private final @Nullable ConsumerStates states;
+    private final ConsumerStates states;
     private final Map<Integer, Entry> byId = new LinkedHashMap<>();
     private final TreeSet<String> deletedNames = new TreeSet<>();
     private int nextId = 1;
 
-    Consumers(StreamCore core, JournalEntries entries, @Nullable ConsumerStates states) {
+    Consumers(StreamCore core, JournalEntries entries, ConsumerStates states) {
         this.core = core;
         this.entries = entries;
         this.states = states;
@@ -210,7 +210,7 @@ final class Consumers {
     private @Nullable String load(Path path, boolean isCopy) {
         try {
             ConsumerFile file = ConsumerFile.read(core.context.disk(), path, core.asset);
-            DurableState state = newState(file.name(), file.meta());
+            DurableState state = states.newState(file.name(), file.meta());
             state.restore(file.snapshot());
             Entry entry = new Entry(file.id(), file.name(), file.meta(), state);
             entry.position = file.position();
@@ -221,13 +221,6 @@ final class Consumers {
         } catch (IOException | IllegalArgumentException | UnreadableStoreException e) {
             return String.valueOf(e.getMessage());
         }
-    }
-
-    private DurableState newState(String name, byte[] meta) {
-        if (states == null) {
-            throw new IllegalArgumentException("No states for consumers were given");
-        }
-        return states.newState(name, meta);
     }
 
     /** Applies an entry of the journal, unless the consumer holds it. */
@@ -267,7 +260,7 @@ final class Consumers {
             }
             remove(older);
         }
-        DurableState state = newState(name, meta);
+        DurableState state = states.newState(name, meta);
         state.restore(Arrays.copyOfRange(bytes, snapshotAt, offset + length));
         Entry entry = new Entry(id, name, meta, state);
         entry.position = position;

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.jetstream.journal.CommandLog;
 import dev.natsbroker.broker.jetstream.store.StoreDamage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,6 +24,7 @@ final class DamageLog {
     private static final int SEQUENCES_MAX = 100_000;
     private static final int REPORTS_MAX = 200;
 
+    private final CommandLog log;
     private final LostSequences sequences = new LostSequences();
     private final List<String> reports = new ArrayList<>();
     private final List<String> mended = new ArrayList<>();
@@ -30,8 +32,13 @@ final class DamageLog {
     private int told;
     private boolean dirty;
 
+    DamageLog(CommandLog log) {
+        this.log = log;
+    }
+
     /** Something is lost, or may be. */
     void report(String text) {
+        log.assetDamaged(text);
         if (reports.size() < REPORTS_MAX && !reports.contains(text)) {
             reports.add(text);
         } else if (reports.size() == REPORTS_MAX) {

@@ -46,10 +46,7 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
     private boolean used;
 
     private FileStreamStore(
-            FileStoreContext context,
-            StreamFiles files,
-            StreamDescription description,
-            @Nullable ConsumerStates states) {
+            FileStoreContext context, StreamFiles files, StreamDescription description, ConsumerStates states) {
         this.core = new StreamCore(context, files, description.get().asset());
         this.description = description;
         core.position = description.get().position();
@@ -81,7 +78,7 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
         StreamFiles files = new StreamFiles(directory);
         StreamDescription description = new StreamDescription(files, file, null, false);
         description.copy(context.disk());
-        FileStreamStore store = new FileStreamStore(context, files, description, null);
+        FileStreamStore store = new FileStreamStore(context, files, description, ConsumerStates.USUAL);
         store.replay.checkpointPosition = file.position();
         return store;
     }

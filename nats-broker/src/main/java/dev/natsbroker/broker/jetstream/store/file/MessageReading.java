@@ -54,10 +54,10 @@ final class MessageReading {
         } catch (IOException e) {
             reason = "unreadable: " + e;
         }
-        removal.lose(
-                segment,
-                sequence,
-                "Message " + sequence + " at " + offset + " of " + core.segments.path(segment) + " is " + reason);
+        String finding =
+                "Message " + sequence + " at " + offset + " of " + core.segments.path(segment) + " is " + reason;
+        core.context.log().assetDamaged(finding);
+        removal.lose(segment, sequence, finding);
         core.dirty = true;
         return false;
     }

@@ -78,6 +78,9 @@ final class SegmentWriter {
         if (failure == null) {
             failure = cause;
         }
+        if (!core.deleted) {
+            core.context.log().assetFailed(cause);
+        }
     }
 
     boolean hasFailed() {

@@ -71,6 +71,7 @@ final class StoreRecovery {
         try {
             return CheckpointFile.read(disk, core.files.checkpoint(), core.asset);
         } catch (DamagedFileException | NoSuchFileException e) {
+            core.context.log().assetDamaged("The checkpoint file cannot be used: " + e.getMessage());
             core.damage.mended("The checkpoint file cannot be used (" + e.getMessage()
                     + "): all segments are read, and the whole journal is replayed");
             return null;

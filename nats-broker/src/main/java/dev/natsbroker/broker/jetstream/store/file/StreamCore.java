@@ -20,7 +20,7 @@ final class StreamCore {
     final Tail tail;
     final SegmentReader reader;
     final SegmentWriter writer;
-    final DamageLog damage = new DamageLog();
+    final DamageLog damage;
 
     long messages;
     long bytes;
@@ -40,6 +40,7 @@ final class StreamCore {
         this.context = context;
         this.files = files;
         this.asset = asset;
+        this.damage = new DamageLog(context.log());
         this.segments = new Segments(
                 context.disk(), files, asset, table, context.options().indexBytesMax());
         this.tail = new Tail(context.options().tailBytes());

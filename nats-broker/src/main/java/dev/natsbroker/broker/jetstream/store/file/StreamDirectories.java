@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
+import static dev.natsbroker.broker.disk.Folders.remove;
+
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.disk.SideBySide;
@@ -110,14 +112,5 @@ public final class StreamDirectories {
                 return;
             }
         });
-    }
-
-    private static void remove(Disk disk, Path path) throws IOException {
-        if (disk.isDirectory(path)) {
-            for (Path below : disk.list(path)) {
-                remove(disk, below);
-            }
-        }
-        disk.delete(path);
     }
 }

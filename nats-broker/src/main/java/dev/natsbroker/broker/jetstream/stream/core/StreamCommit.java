@@ -34,7 +34,8 @@ public final class StreamCommit implements CommitQueue.Waiting {
         this.stream = stream;
         this.queue = stream.lane().commits();
         this.acks = new PublishAcks(stream.host(), stream.config().name());
-        this.memory = stream.config().storage() == StorageType.MEMORY;
+        this.memory = stream.config().storage() == StorageType.MEMORY
+                && !stream.host().isReplicated();
         this.async = stream.config().persistMode() == PersistMode.ASYNC;
         this.committed = stream.store().lastSequence();
     }
@@ -114,7 +115,8 @@ public final class StreamCommit implements CommitQueue.Waiting {
         } else {
             byte[] copy = Arrays.copyOfRange(reply, offset, offset + length);
             whenDurable(
-                    () -> acks.refused(error, copy, 0, copy.length), why -> acks.refused(error, copy, 0, copy.length));
+                    () -> acks.refused(error, copy, 0, copy.length),
+                    why -> acks.refused(stream.host().isReplicated() ? why : error, copy, 0, copy.length));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
+import dev.natsbroker.broker.jetstream.model.ClusterInfo;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
@@ -62,6 +63,16 @@ public interface StreamHost {
     /** How many bytes may wait for a client: the most that one direct get of many messages sends. */
     default long maxPending() {
         return 64L << 20;
+    }
+
+    /** Whether the stream has replicas: then even a memory stream waits for its log. */
+    default boolean isReplicated() {
+        return false;
+    }
+
+    /** The servers that hold the stream; null without a cluster. */
+    default @Nullable ClusterInfo cluster() {
+        return null;
     }
 
     /** Reasons to refuse a message for lack of room. */

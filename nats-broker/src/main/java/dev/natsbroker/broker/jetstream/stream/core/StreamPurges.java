@@ -106,6 +106,11 @@ public final class StreamPurges {
         });
     }
 
+    /** Whether a purge is half done. */
+    public boolean isRunning() {
+        return !running.isEmpty();
+    }
+
     /** Everything before this sequence is leaving, or has left: who comes now does not see it any more. */
     public long emptyBelow() {
         long below = 0;

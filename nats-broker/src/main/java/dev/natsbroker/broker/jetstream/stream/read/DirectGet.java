@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DirectGet {
     private static final byte[] NOT_FOUND = DirectReply.statusOf("404 Message Not Found");
+    private static final byte[] NO_RESPONDERS = DirectReply.statusOf("503");
     private static final byte[] EMPTY = DirectReply.statusOf("408 Empty Request");
     private static final byte[] MALFORMED = DirectReply.statusOf("408 Malformed Request");
     private static final byte[] BAD = DirectReply.statusOf("408 Bad Request");
@@ -83,7 +84,7 @@ public final class DirectGet {
                 || stream.store().isFull()) { // then nobody knows when the rest will be durable
             batches.answer(request, Math.min(last, stream.committed()), reply);
         } else {
-            stream.commit().whenDurable(() -> batches.answer(request, last, reply), why -> notFound(reply));
+            stream.commit().whenDurable(() -> batches.answer(request, last, reply), why -> notDurable(reply));
         }
     }
 
@@ -192,7 +193,7 @@ public final class DirectGet {
             byte[] reply = replyOf(message);
             StoredMessage copy = copyOf(stored);
             stream.commit()
-                    .whenDurable(() -> write(copy, withoutHeaders, reply, 0, reply.length), why -> notFound(reply));
+                    .whenDurable(() -> write(copy, withoutHeaders, reply, 0, reply.length), why -> notDurable(reply));
         }
     }
 
@@ -202,7 +203,7 @@ public final class DirectGet {
             status(NOT_FOUND, message);
         } else {
             byte[] reply = replyOf(message);
-            stream.commit().whenDurable(() -> notFound(reply), why -> notFound(reply));
+            stream.commit().whenDurable(() -> notFound(reply), why -> notDurable(reply));
         }
     }
 
@@ -230,7 +231,11 @@ public final class DirectGet {
         return copy;
     }
 
-    /** A message is not there, or its store has failed before it was durable. */
+    /** What was to be shown did not become durable here. Another replica may have it: then the client has to ask again. */
+    private void notDurable(byte[] reply) {
+        replies.status(stream.host().isReplicated() ? NO_RESPONDERS : NOT_FOUND, reply, 0, reply.length);
+    }
+
     private void notFound(byte[] reply) {
         replies.status(NOT_FOUND, reply, 0, reply.length);
     }

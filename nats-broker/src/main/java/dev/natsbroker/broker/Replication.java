@@ -1,0 +1,98 @@
+package dev.natsbroker.broker;
+
+import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.events.Advisory;
+import dev.natsbroker.broker.events.AdvisoryPublisher;
+import dev.natsbroker.broker.jetstream.cluster.ClusterParts;
+import dev.natsbroker.broker.jetstream.model.Nuid;
+import dev.natsbroker.broker.jetstream.peer.Pace;
+import dev.natsbroker.broker.jetstream.peer.Surroundings;
+import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.replication.network.SystemNetwork;
+import dev.natsbroker.broker.replication.ratis.RatisConsensus;
+import dev.natsbroker.broker.runtime.ServerLog;
+import java.util.Objects;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** What a broker needs to replicate streams. A server that stands alone loads nothing of it. */
+final class Replication implements AutoCloseable {
+
+    private final BrokerRuntime broker;
+    private final ControlLane control;
+    private final SystemNetwork network;
+    private final RatisConsensus consensus;
+    private final OutboundMessage outbound = new OutboundMessage();
+    private final Nuid ids;
+
+    Replication(BrokerRuntime broker, ControlLane control, RandomGenerator random, ServerLog log) {
+        this.broker = broker;
+        this.control = control;
+        this.ids = new Nuid(random);
+        Account system = Objects.requireNonNull(broker.accounts().systemAccount());
+        this.network = new SystemNetwork(
+                broker.serverName(), broker.options().jetStream().domain(), system, broker.loops(), random, log);
+        this.consensus = new RatisConsensus(broker.serverName(), network, log);
+    }
+
+    ClusterParts parts() {
+        return new ClusterParts(
+                network,
+                consensus,
+                Pace.REAL,
+                ClusterParts.CHECKPOINT_BYTES,
+                this::surroundings,
+                () -> broker.options().identity().tags(),
+                this::publish);
+    }
+
+    private Surroundings surroundings() {
+        BrokerOptions options = broker.options();
+        ClusterService others = broker.servers();
+        // A seed without routes of its own waits for another server: it may have lost its disk, and must not found a
+        // second cluster.
+        boolean hasGateways = options.gateway().enabled();
+        int expected = Math.max(hasGateways ? 1 : 2, options.cluster().routes().size());
+        if (others == null) {
+            return new Surroundings("", expected, 0, Set.of(), Surroundings.Gateways.NONE);
+        }
+        String name = Objects.requireNonNullElse(hasGateways ? options.gateway().name() : others.clusterName(), "");
+        return new Surroundings(
+                name,
+                expected,
+                1 + others.routedServers(false).size(),
+                others.routedServers(true),
+                hasGateways ? gateways(name, others) : Surroundings.Gateways.NONE);
+    }
+
+    private Surroundings.Gateways gateways(String own, ClusterService others) {
+        Set<String> connected = others.gateways(false).outbound().keySet();
+        boolean areAll = broker.options().gateway().remotes().stream()
+                .allMatch(remote -> remote.name().equals(own) || connected.contains(remote.name()));
+        boolean isAlone = connected.isEmpty() && others.routedServers(false).isEmpty();
+        return areAll && !isAlone ? Surroundings.Gateways.ALL_CONNECTED : Surroundings.Gateways.SOME_MISSING;
+    }
+
+    private void publish(@Nullable String accountName, Advisory advisory) {
+        Account account = accountName == null
+                ? broker.accounts().systemAccount()
+                : broker.accounts().find(accountName);
+        if (account != null) {
+            new AdvisoryPublisher(
+                            control.publishers().of(account),
+                            outbound,
+                            broker.clock(),
+                            ids::next,
+                            broker.options().jetStream().domain())
+                    .publish(advisory);
+        }
+    }
+
+    @Override
+    public void close() {
+        consensus.close();
+        network.close();
+    }
+}

@@ -1,0 +1,159 @@
+package dev.natsbroker.broker.jetstream.api;
+
+import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
+import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
+import dev.natsbroker.broker.jetstream.cluster.FollowedStream;
+import dev.natsbroker.broker.jetstream.meta.MetaGroup;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.Roster;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Every JetStream server of a cluster gets every request: this decides whether it is this server's. The leader of a stream answers for the stream
+ * and its consumers, the meta leader for everything else. While there is no such leader a request waits a moment for one. Owned by the control lane.
+ */
+final class ClusterDispatch {
+
+    /** Below the two seconds that clients wait by default. */
+    private static final Duration PATIENCE = Duration.ofMillis(1_500);
+    /** A replica that can show a stream without its leader does so before the others refuse. */
+    private static final Duration REPLICA_PATIENCE = Duration.ofMillis(1_200);
+
+    private static final Duration OFFLINE_PATIENCE = Duration.ofMillis(500);
+    private static final int WAITING_MAX = 1_024;
+    private static final int WAITING_BYTES_MAX = 16 << 20;
+
+    private enum Leader {
+        SELF,
+        OTHER,
+        NONE
+    }
+
+    private final ApiContext context;
+    private final ClusterNode node;
+    private final BiConsumer<ApiEndpoint, ApiRequest> queue;
+    private int waiting;
+    private long waitingBytes;
+
+    /** @param queue takes what this server answers */
+    ClusterDispatch(ApiContext context, ClusterNode node, BiConsumer<ApiEndpoint, ApiRequest> queue) {
+        this.context = context;
+        this.node = node;
+        this.queue = queue;
+    }
+
+    void take(ApiEndpoint endpoint, ApiRequest request) {
+        ClusterMember member = node.member();
+        if (member != null && request.origin() != null && endpoint.pattern().startsWith("STREAM.CREATE.")) {
+            member.inquiries().tellOrigin(endpoint.streamOf(request));
+        }
+        switch (leaderFor(endpoint, request)) {
+            case SELF -> answer(endpoint, request);
+            case NONE -> awaitLeader(endpoint, request);
+            case OTHER -> {}
+        }
+    }
+
+    private Leader leaderFor(ApiEndpoint endpoint, ApiRequest request) {
+        ClusterMember member = node.member();
+        if (member == null) {
+            return Leader.NONE;
+        }
+        Roster roster = member.meta().roster();
+        StreamRecord stream = streamOf(endpoint, request);
+        if (stream == null) {
+            boolean isOwn = member.meta().group().isLeader() || endpoint.scope() == ApiEndpoint.Scope.SERVER;
+            return isOwn ? Leader.SELF : otherIn(roster.leaderOf(MetaGroup.ID));
+        }
+        if (member.inquiries().runsHere(stream.key())) {
+            return Leader.SELF;
+        }
+        return stream.frozenAt() == 0 ? otherIn(stream.site().leaderIn(roster)) : Leader.NONE;
+    }
+
+    private Leader otherIn(@Nullable String leader) {
+        return leader == null || leader.equals(context.serverName()) ? Leader.NONE : Leader.OTHER;
+    }
+
+    /** The stream whose leader answers; null if the meta leader does, which also says that a stream does not exist. */
+    private @Nullable StreamRecord streamOf(ApiEndpoint endpoint, ApiRequest request) {
+        ClusterMember member = node.member();
+        return member == null || endpoint.scope() != ApiEndpoint.Scope.STREAM
+                ? null
+                : member.meta().catalog().find(endpoint.streamOf(request));
+    }
+
+    /** The stream may stop while the request waits for its turn: that must not look as if it was deleted. */
+    private void answer(ApiEndpoint endpoint, ApiRequest request) {
+        queue.accept(
+                endpoint.answeredBy(same -> leaderFor(endpoint, same) == Leader.SELF
+                        ? endpoint.handler().handle(same)
+                        : Attempts.unavailable()),
+                request);
+    }
+
+    private void awaitLeader(ApiEndpoint endpoint, ApiRequest request) {
+        if (waiting >= WAITING_MAX || waitingBytes >= WAITING_BYTES_MAX) {
+            refuse(endpoint, request);
+            return;
+        }
+        waiting++;
+        waitingBytes += request.size();
+        node.attempts()
+                .await(patienceFor(streamOf(endpoint, request)), () -> leaderFor(endpoint, request) != Leader.NONE)
+                .thenRun(() -> {
+                    waiting--;
+                    waitingBytes -= request.size();
+                    Leader leader = leaderFor(endpoint, request);
+                    if (leader == Leader.SELF
+                            && endpoint.isRepeatable()) { // the leader before may have done it already
+                        answer(endpoint, request);
+                    } else if (leader != Leader.OTHER) {
+                        refuse(endpoint, request);
+                    }
+                });
+    }
+
+    private Duration patienceFor(@Nullable StreamRecord stream) {
+        if (stream != null && isOffline(stream)) {
+            return OFFLINE_PATIENCE;
+        }
+        return stream != null && stream.site().servers().contains(context.serverName()) ? REPLICA_PATIENCE : PATIENCE;
+    }
+
+    private boolean isOffline(StreamRecord stream) {
+        Roster roster = ClusterEndpoints.memberOf(node).meta().roster();
+        return stream.site().servers().stream().noneMatch(roster::isOnline);
+    }
+
+    private void refuse(ApiEndpoint endpoint, ApiRequest request) {
+        queue.accept(endpoint.answeredBy(same -> withoutLeader(endpoint, streamOf(endpoint, same))), request);
+    }
+
+    private CompletionStage<ApiResponse> withoutLeader(ApiEndpoint endpoint, @Nullable StreamRecord stream) {
+        if (stream != null && isOffline(stream)) {
+            throw (endpoint.pattern().startsWith("CONSUMER.INFO.")
+                            ? JetStreamError.CONSUMER_OFFLINE
+                            : JetStreamError.STREAM_OFFLINE)
+                    .toException();
+        }
+        CompletableFuture<FollowedStream> info =
+                stream != null && endpoint.pattern().startsWith("STREAM.INFO.")
+                        ? ClusterEndpoints.memberOf(node).inquiries().infoOfReplica(stream)
+                        : null;
+        return info == null
+                ? Attempts.unavailable()
+                : info.thenApplyAsync(
+                        shown -> ApiResponse.of(endpoint.type())
+                                .members(Page.ZERO)
+                                .inline(shown.info())
+                                .build(),
+                        context.lane());
+    }
+}

@@ -1,0 +1,63 @@
+package dev.natsbroker.broker.jetstream.api;
+
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.Placement;
+import dev.natsbroker.broker.jetstream.model.ShortHash;
+import dev.natsbroker.broker.json.JsonFields;
+import dev.natsbroker.broker.json.JsonType;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What requests about leaders and servers may say. Filled by the reader. */
+final class PeerRequest {
+
+    static final JsonFields<PeerRequest, PeerRequest> STEP_DOWN = JsonFields.<PeerRequest, PeerRequest>of(
+                    "JSApiLeaderStepdownRequest")
+            .optional(
+                    "placement",
+                    JsonType.pointerTo(Placement.JSON),
+                    request -> request.placement,
+                    (request, value) -> request.placement = value)
+            .build();
+
+    static final JsonFields<PeerRequest, PeerRequest> REMOVE = JsonFields.<PeerRequest, PeerRequest>of(
+                    "JSApiMetaServerRemoveRequest")
+            .field("peer", JsonType.TEXT, request -> request.server, (request, value) -> request.server = value)
+            .optional("peer_id", JsonType.TEXT, request -> request.peerId, (request, value) -> request.peerId = value)
+            .build();
+
+    static final JsonFields<PeerRequest, PeerRequest> MOVE = JsonFields.<PeerRequest, PeerRequest>of(
+                    "JSApiMetaServerStreamMoveRequest")
+            .optional("server", JsonType.TEXT, request -> request.server, (request, value) -> request.server = value)
+            // Names of servers are unique, so that these two add nothing.
+            .optional("cluster", JsonType.TEXT, request -> "", (request, value) -> {})
+            .optional("domain", JsonType.TEXT, request -> "", (request, value) -> {})
+            .optional("tags", JsonType.TEXTS, request -> request.tags, (request, value) -> request.tags = value)
+            .build();
+
+    private @Nullable Placement placement;
+    private String server = "";
+    private String peerId = "";
+    private List<String> tags = List.of();
+
+    /** Which server should lead, or null for any. */
+    @Nullable
+    Placement placement() {
+        return placement;
+    }
+
+    /** Which tags the servers must have that a stream moves to. */
+    List<String> tags() {
+        return tags;
+    }
+
+    /** The one of {@code names} that is meant, by its name or its id; fails with {@code otherwise} if there is none. */
+    String serverAmong(Collection<String> names, JetStreamError otherwise) {
+        String meant = peerId.isEmpty() ? server : peerId;
+        return names.stream()
+                .filter(name -> name.equals(meant) || ShortHash.of(name).equals(meant))
+                .findFirst()
+                .orElseThrow(otherwise::toException);
+    }
+}

@@ -1,0 +1,104 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.engine.AccountResources;
+import dev.natsbroker.broker.jetstream.engine.ClusterShare;
+import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
+import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
+import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.engine.StreamEntry;
+import dev.natsbroker.broker.jetstream.meta.Tier;
+import dev.natsbroker.broker.jetstream.model.StorageType;
+import dev.natsbroker.broker.jetstream.peer.Usage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Counts what accounts use on this server, and applies their limits to what they use on all servers. Owned by the control lane. */
+final class AccountShares {
+
+    private static final int REPLICAS_MAX = 5;
+
+    private final ClusterContext cluster;
+    private final Groups groups;
+    private long followedMemoryBytes;
+    private long followedFileBytes;
+
+    AccountShares(ClusterContext cluster, Groups groups) {
+        this.cluster = cluster;
+        this.groups = groups;
+    }
+
+    /** What the streams that this server leads hold. Their sizes are read without asking their lanes: a moment's delay does not matter. */
+    List<Usage> count() {
+        List<Usage> all = new ArrayList<>();
+        for (JetStreamAccount account : cluster.engine().accounts()) {
+            Map<Integer, Usage> byReplicas = new TreeMap<>();
+            for (StreamEntry entry : account.streams()) {
+                StreamConsumers consumers = entry.consumers();
+                if (consumers != null) {
+                    byReplicas.merge(entry.config().numReplicas(), usageOf(entry, consumers), Usage::plus);
+                }
+            }
+            all.addAll(byReplicas.values());
+        }
+        return all;
+    }
+
+    private static Usage usageOf(StreamEntry entry, StreamConsumers consumers) {
+        long bytes = consumers.stream().store().bytes();
+        boolean memory = entry.config().storage() == StorageType.MEMORY;
+        return new Usage(
+                entry.account().name(),
+                entry.config().numReplicas(),
+                memory ? bytes : 0,
+                memory ? 0 : bytes,
+                consumers.snapshot().size());
+    }
+
+    /** Gives each account what is left of its limits; called right after this server's count has entered the roster. */
+    void share() {
+        Map<String, List<Usage>> byAccount =
+                cluster.roster().usage().stream().collect(Collectors.groupingBy(Usage::account));
+        for (JetStreamAccount account : cluster.engine().accounts()) {
+            List<Usage> usage = byAccount.getOrDefault(account.name(), List.of());
+            AccountResources resources = account.resources();
+            int elsewhere =
+                    Math.max(0, usage.stream().mapToInt(Usage::consumers).sum() - resources.consumers());
+            resources.share(
+                    new ClusterShare(elsewhere, ceilings(resources, usage, true), ceilings(resources, usage, false)));
+        }
+        countFollowed();
+    }
+
+    private static long[] ceilings(AccountResources resources, List<Usage> usage, boolean memory) {
+        long[] ceilings = new long[REPLICAS_MAX + 1];
+        for (int replicas = 1; replicas <= REPLICAS_MAX; replicas++) {
+            Tier tier = Tier.of(resources.limits(), replicas);
+            if (tier != null) {
+                long left = (tier.bytesMax(memory) - tier.used(usage, memory)) / tier.weightOf(replicas);
+                ceilings[replicas] = tier.bytesMax(memory) < 0
+                        ? -1
+                        : Math.max(0, resources.usage().used(memory) + left);
+            }
+        }
+        return ceilings;
+    }
+
+    /** Streams that run count for the server by themselves. */
+    private void countFollowed() {
+        Map<Boolean, Long> bytes = groups.joined().values().stream()
+                .flatMap(group -> group.streams().copies().stream())
+                .filter(copy -> copy.entry() == null)
+                .collect(Collectors.partitioningBy(
+                        StreamCopy::isMemory,
+                        Collectors.summingLong(copy -> copy.store().bytes())));
+        long memory = bytes.getOrDefault(true, 0L);
+        long files = bytes.getOrDefault(false, 0L);
+        cluster.engine().usage().add(true, memory - followedMemoryBytes);
+        cluster.engine().usage().add(false, files - followedFileBytes);
+        followedMemoryBytes = memory;
+        followedFileBytes = files;
+    }
+}

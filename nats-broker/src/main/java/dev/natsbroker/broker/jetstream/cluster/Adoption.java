@@ -1,0 +1,62 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.meta.StreamDecisions;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.peer.Call;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings streams into the catalog that the cluster has not placed: those that this server had when it stood alone, and restored ones. Owned by the
+ * control lane.
+ */
+final class Adoption {
+
+    static final Call<StreamDecisions.Foundling, Long> ADOPT =
+            new Call<>("adopt", StreamDecisions.Foundling.class, Long.class);
+
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    private final ClusterContext cluster;
+    private final LocalHome home;
+
+    Adoption(ClusterContext cluster, LocalHome home) {
+        this.cluster = cluster;
+        this.home = home;
+    }
+
+    /** @param known what the catalog has under the name of the copy */
+    CompletableFuture<?> next(StreamCopy copy, @Nullable StreamRecord known) {
+        if (known != null && home.holds(known.site()) && known.created().equals(copy.created())) {
+            return copy.change(() -> copy.assign(cluster.assignment(known.site())));
+        }
+        if (known != null) {
+            return setAside(copy, "name");
+        }
+        return cluster.onControl(copy.ask(copy::definition)).thenCompose(definition -> {
+            StreamConfig config = definition.config();
+            if (!cluster.catalog()
+                    .overlapping(copy.account(), config.subjects())
+                    .isEmpty()) {
+                return setAside(copy, "subjects");
+            }
+            return cluster.askMetaLeader(
+                            ADOPT,
+                            new StreamDecisions.Foundling(cluster.self(), copy.account(), copy.created(), config))
+                    .thenCompose(revision -> cluster.attempts()
+                            .await(PATIENCE, () -> cluster.catalog().revision() >= revision));
+        });
+    }
+
+    private CompletableFuture<Boolean> setAside(StreamCopy copy, String what) {
+        home.remove(copy);
+        cluster.log()
+                .warn("JetStream: stream " + Home.keyOf(copy)
+                        + " of this server is not served, because another stream of the cluster has its " + what
+                        + ". Its files are kept: delete the other stream and restart this server, or remove them");
+        return CompletableFuture.completedFuture(false);
+    }
+}

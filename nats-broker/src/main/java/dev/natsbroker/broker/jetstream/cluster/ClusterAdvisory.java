@@ -1,0 +1,77 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.events.Advisory;
+import dev.natsbroker.broker.jetstream.engine.ServerNames;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.model.ClusterInfo;
+import dev.natsbroker.broker.jetstream.model.PeerInfo;
+import dev.natsbroker.broker.jetstream.model.ShortHash;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+
+/**
+ * What a cluster tells of its leaders and servers.
+ *
+ * @param subject where it is published
+ * @param type its whole type
+ * @param fields its fields in their order
+ */
+record ClusterAdvisory(String subject, String type, Map<String, Object> fields) implements Advisory {
+
+    private static ClusterAdvisory of(String subject, String type) {
+        return new ClusterAdvisory(PREFIX + subject, TYPE_PREFIX + type, new LinkedHashMap<>());
+    }
+
+    private ClusterAdvisory with(String name, Object value) {
+        fields.put(name, value);
+        return this;
+    }
+
+    /** About a stream, or about one of its consumers. */
+    private static ClusterAdvisory about(StreamKey stream, @Nullable String consumer, String event) {
+        String type = '_' + event.toLowerCase(Locale.ROOT);
+        String subject = '.' + event + '.' + stream.name();
+        return consumer == null
+                ? of("STREAM" + subject, "stream" + type).with("stream", stream.name())
+                : of("CONSUMER" + subject + '.' + consumer, "consumer" + type)
+                        .with("stream", stream.name())
+                        .with("consumer", consumer);
+    }
+
+    static ClusterAdvisory leaderElected(StreamKey stream, @Nullable String consumer, ClusterInfo servers) {
+        return about(stream, consumer, "LEADER_ELECTED").ledBy(servers.leader(), servers.replicas());
+    }
+
+    static ClusterAdvisory quorumLost(StreamKey stream, @Nullable String consumer, ClusterInfo servers) {
+        return about(stream, consumer, "QUORUM_LOST").with("replicas", servers.replicas());
+    }
+
+    static ClusterAdvisory metaLeaderElected(String leader, List<PeerInfo> others, String cluster) {
+        return of("DOMAIN.LEADER_ELECTED", "domain_leader_elected")
+                .ledBy(leader, others)
+                .with("cluster", cluster);
+    }
+
+    static ClusterAdvisory serverRemoved(ServerNames server, String cluster) {
+        return of("SERVER.REMOVED", "server_removed")
+                .with("server", server.name())
+                .with("server_id", server.id())
+                .with("cluster", cluster);
+    }
+
+    private ClusterAdvisory ledBy(String leader, List<PeerInfo> others) {
+        List<PeerInfo> all = new ArrayList<>(others);
+        all.add(new PeerInfo(leader, true, false, 0, 0, ShortHash.of(leader), false));
+        return with("leader", leader).with("replicas", all);
+    }
+
+    @Override
+    public void writeFields(JsonGenerator json) {
+        fields.forEach(json::writePOJOProperty);
+    }
+}

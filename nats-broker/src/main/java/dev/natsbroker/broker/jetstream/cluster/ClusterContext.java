@@ -1,0 +1,95 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.engine.JetStream;
+import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.engine.StreamHosting;
+import dev.natsbroker.broker.jetstream.meta.Catalog;
+import dev.natsbroker.broker.jetstream.meta.MetaGroup;
+import dev.natsbroker.broker.jetstream.meta.Site;
+import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.jetstream.peer.Charter;
+import dev.natsbroker.broker.jetstream.peer.Pace;
+import dev.natsbroker.broker.jetstream.peer.Roster;
+import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
+import dev.natsbroker.broker.lane.Lane;
+import dev.natsbroker.broker.runtime.ServerLog;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the parts of a server that belongs to a cluster share. Used on the control lane, where its futures complete.
+ *
+ * @param engine the streams that this server leads
+ * @param hosting lanes and stores
+ * @param parts what the cluster stands on
+ * @param charter the cluster
+ * @param replicas what the replicas share
+ * @param catalog what the cluster has
+ * @param roster who is online
+ */
+record ClusterContext(
+        JetStream engine,
+        StreamHosting hosting,
+        ClusterParts parts,
+        Charter charter,
+        ReplicaContext replicas,
+        Catalog catalog,
+        Roster roster) {
+
+    String self() {
+        return replicas.self();
+    }
+
+    Lane control() {
+        return hosting.setup().control();
+    }
+
+    ServerLog log() {
+        return replicas.log();
+    }
+
+    Pace pace() {
+        return parts.pace();
+    }
+
+    Attempts attempts() {
+        return new Attempts(pace(), control());
+    }
+
+    /** Holds the folders of the groups. */
+    Path directory() {
+        return hosting.directory().resolve(charter.id());
+    }
+
+    /** What a store notes as its {@link StreamDefinition#assignment}. */
+    String assignment(Site site) {
+        return charter.id() + '/' + site.copy();
+    }
+
+    /** The number under which this cluster knows a copy; 0 if it does not. */
+    long numberOf(StreamCopy copy) {
+        String assignment = copy.assignment();
+        return assignment.startsWith(charter.id() + '/')
+                ? Long.parseLong(assignment.substring(charter.id().length() + 1))
+                : 0;
+    }
+
+    <Q, A> void answer(Call<Q, A> call, Function<Q, CompletableFuture<A>> handler) {
+        replicas.calls().answer(call, control(), handler);
+    }
+
+    <Q, A> CompletableFuture<A> ask(@Nullable String server, Call<Q, A> call, Q question) {
+        return server == null ? Attempts.unavailable() : replicas.calls().ask(server, call, question, control());
+    }
+
+    <Q, A> CompletableFuture<A> askMetaLeader(Call<Q, A> call, Q question) {
+        return ask(roster.leaderOf(MetaGroup.ID), call, question);
+    }
+
+    <T> CompletableFuture<T> onControl(CompletableFuture<T> work) {
+        return work.whenCompleteAsync((result, failure) -> {}, control());
+    }
+}

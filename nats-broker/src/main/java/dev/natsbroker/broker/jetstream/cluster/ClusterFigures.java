@@ -1,0 +1,50 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.model.PeerInfo;
+import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A server's part in its JetStream cluster, as monitoring shows it.
+ *
+ * @param cluster the name of the server's cluster
+ * @param meta the meta group; null until the server has found its cluster
+ * @param groups the other groups that it belongs to
+ * @param metaProblem why it is not current with the meta group, or null
+ * @param streamProblems what is wrong with the streams that it should hold
+ * @param elections how often it has become the leader of a group of streams
+ * @param commits how many of its blocks were committed
+ * @param commitNanos how long they took in all
+ */
+public record ClusterFigures(
+        String cluster,
+        @Nullable Group meta,
+        List<Group> groups,
+        @Nullable String metaProblem,
+        Map<StreamKey, String> streamProblems,
+        long elections,
+        long commits,
+        long commitNanos) {
+
+    static final String NO_META_LEADER = "JetStream has not established contact with a meta leader";
+
+    /** Of a server that has not found its cluster yet. */
+    public static final ClusterFigures UNFOUNDED =
+            new ClusterFigures("", null, List.of(), NO_META_LEADER, Map.of(), 0, 0, 0);
+
+    /**
+     * One group.
+     *
+     * @param name its name in infos
+     * @param leader the server that serves it, empty if none does
+     * @param isLeader whether that is this server
+     * @param status this server's replica
+     * @param replicas the servers but the leader, which alone knows how far they are
+     * @param streams how many streams it holds
+     */
+    public record Group(
+            String name, String leader, boolean isLeader, ReplicaStatus status, List<PeerInfo> replicas, int streams) {}
+}

@@ -1,0 +1,94 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.meta.MetaGroup;
+import dev.natsbroker.broker.jetstream.meta.Move;
+import dev.natsbroker.broker.jetstream.meta.ServerRecord;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.model.ClusterInfo;
+import dev.natsbroker.broker.jetstream.model.DesiredCluster;
+import dev.natsbroker.broker.jetstream.model.PeerInfo;
+import dev.natsbroker.broker.jetstream.model.ShortHash;
+import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
+import dev.natsbroker.broker.replication.GroupStatus;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The {@code cluster} objects of infos. Thread-safe. */
+record ClusterInfos(ClusterContext cluster) {
+
+    private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+
+    static boolean isCurrent(GroupStatus.Follower follower) {
+        return follower.lag() <= ReplicaStatus.CURRENT_LAG_MAX && follower.silentNanos() < SILENCE_NANOS_MAX;
+    }
+
+    /** The name that clients see: in the form of nats-server's, and the same for all streams of the group. */
+    static String nameOf(Seat seat) {
+        return seat.group().id() == MetaGroup.ID
+                ? "_meta_"
+                : "S-R" + seat.group().servers().size() + "F-" + seat.status().group();
+    }
+
+    ClusterInfo ofLocal(StreamKey key) {
+        return new ClusterInfo(clusterName(), "", cluster.self(), null, false, "", List.of(), desired(key));
+    }
+
+    /** @param since when this server became the leader; null if it is none */
+    ClusterInfo ofGroup(StreamKey key, Seat seat, @Nullable Instant since) {
+        String leader = since != null
+                ? cluster.self()
+                : Objects.requireNonNullElse(
+                        cluster.roster().leaderOf(seat.group().id()), "");
+        List<PeerInfo> replicas =
+                replicas(seat.group().servers(), leader, seat.status().log());
+        return new ClusterInfo(clusterName(), nameOf(seat), leader, since, true, "", replicas, desired(key));
+    }
+
+    String clusterName() {
+        ServerRecord self = cluster.catalog().servers().get(cluster.self());
+        return self == null ? "" : self.profile().cluster();
+    }
+
+    /** The servers but the leader, by name. */
+    List<PeerInfo> replicas(Collection<String> servers, String leader, GroupStatus status) {
+        return servers.stream()
+                .filter(server -> !server.equals(leader))
+                .sorted()
+                .map(server -> peer(server, status))
+                .toList();
+    }
+
+    private PeerInfo peer(String server, GroupStatus status) {
+        boolean isOnline = cluster.roster().isOnline(server);
+        for (GroupStatus.Follower follower : status.followers()) {
+            if (follower.server().equals(server)) {
+                return new PeerInfo(
+                        server,
+                        isOnline && isCurrent(follower),
+                        !isOnline,
+                        follower.silentNanos(),
+                        follower.lag(),
+                        ShortHash.of(server),
+                        false);
+            }
+        }
+        return new PeerInfo(server, false, !isOnline, 0, 0, ShortHash.of(server), false);
+    }
+
+    private @Nullable DesiredCluster desired(StreamKey key) {
+        StreamRecord stream = cluster.catalog().find(key);
+        Move move = stream == null ? null : stream.move();
+        return move == null
+                ? null
+                : new DesiredCluster(
+                        move.since(),
+                        cluster.catalog().clusterOf(move.target()),
+                        move.target().servers(),
+                        move.origin().numReplicas());
+    }
+}

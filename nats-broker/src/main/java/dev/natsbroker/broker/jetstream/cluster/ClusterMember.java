@@ -1,0 +1,217 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.engine.StreamEntry;
+import dev.natsbroker.broker.jetstream.meta.CatalogChange;
+import dev.natsbroker.broker.jetstream.meta.GroupRecord;
+import dev.natsbroker.broker.jetstream.meta.MetaContext;
+import dev.natsbroker.broker.jetstream.meta.MetaGroup;
+import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
+import dev.natsbroker.broker.jetstream.meta.StreamDecisions;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.meta.Upkeep;
+import dev.natsbroker.broker.jetstream.model.PeerInfo;
+import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.jetstream.peer.Charter;
+import dev.natsbroker.broker.jetstream.replica.Replica;
+import dev.natsbroker.broker.jetstream.replica.Term;
+import dev.natsbroker.broker.replication.GroupStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/** A server that has found its cluster: puts the parts together, and passes on what happens. Owned by the control lane. */
+public final class ClusterMember implements MetaGroup.Listener {
+
+    private static final Call<Boolean, Long> REVISION = new Call<>("revision", Boolean.class, Long.class);
+    private static final Duration RETRY = Duration.ofMillis(50);
+
+    private final ClusterContext cluster;
+    private final Runnable heartbeat;
+    private final MetaContext meta;
+    private final Seat metaSeat;
+    private final Upkeep upkeep;
+    private final Homes homes;
+    private final Reconciler reconciler;
+    private final Groups groups;
+    private final Leadership leadership;
+    private final AccountShares shares;
+    private final StreamInquiries inquiries;
+    private final ClusterSurvey survey;
+    private boolean isRemoved;
+    private boolean isClosed;
+
+    /** @param heartbeat tells the others soon what this server leads */
+    ClusterMember(ClusterContext cluster, StoreIdentity identity, Runnable heartbeat) {
+        this.cluster = cluster;
+        this.heartbeat = heartbeat;
+        Charter charter = cluster.charter();
+        MetaGroup group = new MetaGroup(cluster.catalog(), cluster.control(), this);
+        Replica replica = new Replica(
+                cluster.replicas(),
+                cluster.control(),
+                charter.id() + "-meta",
+                cluster.directory().resolve("meta"),
+                group);
+        this.meta = new MetaContext(
+                cluster.catalog(),
+                group,
+                cluster.roster(),
+                cluster.hosting().setup().clock(),
+                cluster.engine().options().uniqueTag());
+        this.metaSeat = new Seat(
+                cluster, identity, new GroupRecord(MetaGroup.ID, charter.founders(), charter.firstLeader()), replica);
+        this.upkeep = new Upkeep(meta, charter, cluster.pace());
+        this.homes = new Homes(cluster);
+        this.reconciler = new Reconciler(cluster, homes, heartbeat);
+        this.groups = new Groups(cluster, identity, homes, this::reviewStreams);
+        this.leadership = new Leadership(cluster, homes, group, metaSeat, this::reviewStreams);
+        this.shares = new AccountShares(cluster, groups);
+        this.inquiries = new StreamInquiries(cluster, homes, reconciler, groups);
+        this.survey = new ClusterSurvey(cluster, metaSeat, groups, homes, reconciler);
+    }
+
+    void start() {
+        cluster.answer(REVISION, any -> meta.group().decide(change -> {}));
+        cluster.answer(Adoption.ADOPT, new StreamDecisions(meta)::adopt);
+        cluster.answer(MoveTarget.ADVANCE, new MoveDecisions(meta)::advance);
+        new MoveSource(cluster, homes).start();
+        inquiries.start();
+        metaSeat.open();
+        fenceLocalStreams();
+    }
+
+    private void fenceLocalStreams() {
+        cluster.askMetaLeader(REVISION, true).whenComplete((revision, failure) -> {
+            if (failure == null) {
+                homes.local().fence(revision);
+                reviewStreams();
+            } else if (!isClosed) {
+                cluster.pace().after(RETRY, cluster.control(), this::fenceLocalStreams);
+            }
+        });
+    }
+
+    /** What the meta leader decides with. */
+    public MetaContext meta() {
+        return meta;
+    }
+
+    /** Enters and removes servers. */
+    public Upkeep upkeep() {
+        return upkeep;
+    }
+
+    /** Hands over what this server leads. */
+    public Leadership leadership() {
+        return leadership;
+    }
+
+    /** Finds out about streams wherever they run. */
+    public StreamInquiries inquiries() {
+        return inquiries;
+    }
+
+    /** Leaves a stream that this server has restored to the cluster, which adopts it. */
+    public CompletableFuture<Void> adopt(StreamEntry restored) {
+        return cluster.onControl(cluster.hosting().takeOver(restored)).thenAccept(copy -> {
+            homes.local().add(copy);
+            reconciler.review(List.of(Home.keyOf(copy)));
+        });
+    }
+
+    AccountShares shares() {
+        return shares;
+    }
+
+    ClusterSurvey survey() {
+        return survey;
+    }
+
+    /** The groups whose streams this server serves, with their terms. */
+    Map<Long, Long> leads() {
+        Map<Long, Long> terms = new TreeMap<>();
+        homes.led().forEach((id, home) -> {
+            if (home.isServing() && !home.isResting()) {
+                terms.put(id, home.term());
+            }
+        });
+        Term term = meta.group().term();
+        if (term != null) {
+            terms.put(MetaGroup.ID, term.number());
+        }
+        return terms;
+    }
+
+    /** Homes or accounts have changed. */
+    void reviewStreams() {
+        reconciler.reviewAll();
+        heartbeat.run();
+    }
+
+    /** Called about once a second. */
+    void review(boolean isLeaving) {
+        upkeep.review();
+        groups.review();
+        if (isLeaving || isRemoved) {
+            leadership.resignAll();
+        }
+    }
+
+    @Override
+    public void changed(CatalogChange change) {
+        if (!change.servers().isEmpty()) {
+            serversChanged();
+        }
+        groups.follow(change);
+        List<StreamKey> keys = new ArrayList<>(change.removedStreams());
+        change.streams().forEach(stream -> keys.add(stream.key()));
+        reconciler.review(keys);
+    }
+
+    private void serversChanged() {
+        Set<String> removed = cluster.catalog().serverNames(true);
+        metaSeat.members(cluster.catalog().serverNames(false), removed);
+        if (removed.contains(cluster.self()) && !isRemoved) {
+            cluster.log()
+                    .warn(
+                            "JetStream: this server was removed from the cluster. Stop it; with an empty store_dir it joins again");
+            cluster.parts()
+                    .advisories()
+                    .publish(
+                            null,
+                            ClusterAdvisory.serverRemoved(
+                                    cluster.hosting().setup().server(), new ClusterInfos(cluster).clusterName()));
+        }
+        isRemoved = removed.contains(cluster.self());
+    }
+
+    @Override
+    public void roleChanged() {
+        if (meta.group().isLeader()) {
+            cluster.log().info("Self is new JetStream cluster metadata leader");
+            serversChanged();
+            upkeep.enterServers();
+            ClusterInfos infos = new ClusterInfos(cluster);
+            GroupStatus status = metaSeat.status().log();
+            List<PeerInfo> others = infos.replicas(status.voters(), cluster.self(), status);
+            cluster.parts()
+                    .advisories()
+                    .publish(null, ClusterAdvisory.metaLeaderElected(cluster.self(), others, infos.clusterName()));
+        }
+        heartbeat.run();
+    }
+
+    /** Hands over what this server leads, writes checkpoints and closes the logs. */
+    CompletableFuture<?> close() {
+        isClosed = true;
+        reconciler.stop();
+        return leadership
+                .resignAll()
+                .thenCompose(resigned -> CompletableFuture.allOf(groups.close(), metaSeat.close()))
+                .whenComplete((done, failure) -> cluster.replicas().calls().close());
+    }
+}

@@ -1,0 +1,289 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.engine.JetStream;
+import dev.natsbroker.broker.jetstream.engine.StoreSizes;
+import dev.natsbroker.broker.jetstream.engine.StreamHosting;
+import dev.natsbroker.broker.jetstream.meta.Catalog;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.Calls;
+import dev.natsbroker.broker.jetstream.peer.Charter;
+import dev.natsbroker.broker.jetstream.peer.Codec;
+import dev.natsbroker.broker.jetstream.peer.Founding;
+import dev.natsbroker.broker.jetstream.peer.Heartbeat;
+import dev.natsbroker.broker.jetstream.peer.Roster;
+import dev.natsbroker.broker.jetstream.peer.ServerProfile;
+import dev.natsbroker.broker.jetstream.peer.Surroundings;
+import dev.natsbroker.broker.jetstream.peer.Usage;
+import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A server's way into its JetStream cluster and out of it. It exchanges heartbeats with the others, founds the cluster with them or joins theirs,
+ * and is a {@link ClusterMember} from then on. Owned by the control lane, except where noted.
+ */
+public final class ClusterNode {
+
+    private static final String TOPIC = "heartbeat";
+    private static final Duration FOUNDING_TICK = Duration.ofMillis(50);
+    private static final Duration TICK = Duration.ofMillis(500);
+    private static final Duration WARNING_INTERVAL = Duration.ofSeconds(30);
+    /** Usage that has not changed is repeated after so many ticks, for servers that have missed it. */
+    private static final int USAGE_TICKS = 10;
+
+    private final JetStream engine;
+    private final StreamHosting hosting;
+    private final JetStream.Setup setup;
+    private final ClusterParts parts;
+    private final StoreIdentity identity;
+    private final String self;
+    private final Roster roster;
+    private final Founding founding;
+    private final Map<String, Long> warnedAt = new HashMap<>();
+    private Runnable listening = () -> {};
+    private @Nullable ClusterMember member;
+    private Heartbeat.Presence presence = Heartbeat.Presence.STAYING;
+    private List<Usage> usage = List.of();
+    private boolean isHeartbeatDue;
+    private long ticks;
+
+    /**
+     * Takes over the streams of {@code engine}, before any account is enabled. Waits for the device; any thread may call it.
+     *
+     * @throws IOException if the store belongs to another server, or cannot be written
+     */
+    public ClusterNode(JetStream engine, ClusterParts parts) throws IOException {
+        this.engine = engine;
+        this.hosting = engine.joinCluster();
+        this.setup = hosting.setup();
+        this.parts = parts;
+        this.self = setup.server().name();
+        this.identity = StoreIdentity.open(setup.disk(), hosting.directory(), self, setup.random());
+        this.roster = new Roster(parts.pace());
+        this.founding = new Founding(self, parts.pace(), setup.random());
+    }
+
+    /** Begins to look for the others. */
+    public void start() {
+        setup.log().info("Starting JetStream cluster");
+        listening =
+                parts.network().listen(TOPIC, (from, message) -> setup.control().execute(() -> hear(from, message)));
+        Charter charter = identity.charter();
+        if (charter != null) {
+            become(charter);
+        }
+        warnedAt.put("", parts.pace().nanoTime());
+        tick();
+    }
+
+    /** This server in its cluster; null until it has found one. */
+    public @Nullable ClusterMember member() {
+        return member;
+    }
+
+    /** Repeats and waits on the time between servers. */
+    public Attempts attempts() {
+        return new Attempts(parts.pace(), setup.control());
+    }
+
+    /** What monitoring shows. Thread-safe. */
+    public CompletableFuture<ClusterFigures> figures() {
+        return setup.control()
+                .ask(() -> member == null
+                        ? ClusterFigures.UNFOUNDED
+                        : member.survey().figures());
+    }
+
+    /** The streams of which this server has a replica that does not lead. Thread-safe. */
+    public CompletableFuture<List<FollowedStream>> followed(Predicate<StreamKey> wanted) {
+        return setup.control()
+                .ask(() -> member == null
+                        ? CompletableFuture.completedFuture(List.<FollowedStream>of())
+                        : member.survey().followed(wanted))
+                .thenCompose(infos -> infos);
+    }
+
+    /** Accounts have got JetStream: their streams are served. */
+    public void accountsChanged() {
+        if (member != null) {
+            member.reviewStreams();
+        }
+    }
+
+    private void tick() {
+        if (presence == Heartbeat.Presence.GONE) {
+            return;
+        }
+        ClusterMember present = member;
+        parts.pace().after(present == null ? FOUNDING_TICK : TICK, setup.control(), this::tick);
+        if (present == null) {
+            beat(null);
+            seek();
+            return;
+        }
+        List<Usage> before = usage;
+        usage = present.shares().count();
+        beat(++ticks % USAGE_TICKS == 0 || !usage.equals(before) ? usage : null);
+        present.shares().share();
+        present.upkeep().enterServers();
+        if (ticks % 2 == 0) {
+            present.review(presence == Heartbeat.Presence.LEAVING);
+        }
+    }
+
+    private void beatSoon() {
+        if (!isHeartbeatDue) {
+            isHeartbeatDue = true;
+            setup.control().execute(() -> beat(null));
+        }
+    }
+
+    private void beat(@Nullable List<Usage> changedUsage) {
+        isHeartbeatDue = false;
+        StoreSizes sizes = engine.sizes();
+        ServerProfile profile = new ServerProfile(
+                identity.store(),
+                parts.surroundings().get().cluster(),
+                parts.tags().get(),
+                sizes.memoryBytes(),
+                sizes.fileBytes());
+        Heartbeat own = new Heartbeat(
+                profile,
+                identity.charter(),
+                founding.backs(),
+                member == null ? Map.of() : member.leads(),
+                changedUsage,
+                presence);
+        roster.heard(self, own);
+        parts.network().broadcast(TOPIC, Codec.encode(own));
+    }
+
+    private void hear(String from, byte[] message) {
+        Heartbeat heartbeat;
+        try {
+            heartbeat = Codec.decode(ByteBuffer.wrap(message), Heartbeat.class);
+        } catch (RuntimeException e) {
+            warn(
+                    from,
+                    "server '" + from
+                            + "' is ignored because its heartbeat cannot be read: run the same version on all servers");
+            return;
+        }
+        Charter own = identity.charter();
+        Charter other = heartbeat.charter();
+        if (from.equals(self)) {
+            warn(
+                    from,
+                    "another server is named '" + self + "', too: stop it, and give each server its own server_name");
+        } else if (own != null && other != null && !own.equals(other)) {
+            warn(
+                    from,
+                    "server '" + from + "' is ignored because it has the data of JetStream cluster " + other.id()
+                            + ", and this server that of " + own.id()
+                            + ": start the one that does not belong here with an empty store_dir");
+        } else {
+            welcome(from, heartbeat);
+        }
+    }
+
+    private void welcome(String from, Heartbeat heartbeat) {
+        boolean isNew = !roster.isOnline(from);
+        roster.heard(from, heartbeat);
+        if (isNew && heartbeat.presence() != Heartbeat.Presence.GONE) {
+            beat(usage);
+        }
+        if (member != null) {
+            member.upkeep().enterServers();
+        } else if (presence == Heartbeat.Presence.STAYING) {
+            seek();
+        }
+    }
+
+    private void seek() {
+        Surroundings around = parts.surroundings().get();
+        Charter charter = founding.consider(roster.online(), around);
+        if (charter == null) {
+            warn(
+                    "",
+                    "waits for the other servers to found its cluster, " + around.connected() + " of "
+                            + around.expected()
+                            + " are connected: check the routes and gateways, and that all servers have the same system account and domain");
+            return;
+        }
+        try {
+            identity.join(charter);
+            become(charter);
+            beat(null);
+        } catch (IOException e) {
+            warn(
+                    self,
+                    "cannot note its cluster in " + hosting.directory() + "; check the disk and its free space: " + e);
+        }
+    }
+
+    private void become(Charter charter) {
+        setup.log()
+                .info("JetStream: this server belongs to cluster " + charter.id() + ", founded by "
+                        + new TreeSet<>(charter.founders().keySet()));
+        Calls calls = new Calls(
+                self,
+                charter.id(),
+                parts.network(),
+                parts.pace(),
+                setup.random().nextLong());
+        ReplicaContext replicas = new ReplicaContext(
+                self,
+                parts.consensus(),
+                calls,
+                parts.pace(),
+                setup.disk(),
+                setup.storage().background(),
+                parts.checkpointBytes(),
+                setup.log());
+        member = new ClusterMember(
+                new ClusterContext(engine, hosting, parts, charter, replicas, new Catalog(), roster),
+                identity,
+                this::beatSoon);
+        member.start();
+    }
+
+    private void warn(String about, String problem) {
+        Long last = warnedAt.get(about);
+        if (last == null || parts.pace().hasPassed(WARNING_INTERVAL, last)) {
+            warnedAt.put(about, parts.pace().nanoTime());
+            setup.log().warn("JetStream: " + problem);
+        }
+    }
+
+    /** Hands over what this server leads, now and whenever it is elected again. It stays a follower. */
+    public void leave() {
+        presence = Heartbeat.Presence.LEAVING;
+        beat(null);
+        if (member != null) {
+            member.leadership().resignAll();
+        }
+    }
+
+    /** Leaves, writes checkpoints and closes the logs. */
+    public CompletableFuture<?> stop() {
+        leave();
+        return member == null
+                ? CompletableFuture.completedFuture(true).thenRun(this::go)
+                : member.close().whenComplete((done, failure) -> go());
+    }
+
+    private void go() {
+        presence = Heartbeat.Presence.GONE;
+        beat(null);
+        listening.run();
+    }
+}

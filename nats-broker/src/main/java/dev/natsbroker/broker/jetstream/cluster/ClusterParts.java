@@ -1,0 +1,41 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.events.Advisory;
+import dev.natsbroker.broker.jetstream.peer.Pace;
+import dev.natsbroker.broker.jetstream.peer.Surroundings;
+import dev.natsbroker.broker.replication.Consensus;
+import dev.natsbroker.broker.replication.PeerNetwork;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a server's part in a cluster stands on. Simulations put their own here.
+ *
+ * @param network reaches the other servers
+ * @param consensus opens replicated logs
+ * @param pace the time between servers
+ * @param checkpointBytes after so much of a log its replica writes a checkpoint
+ * @param surroundings what the routes and gateways tell now
+ * @param tags the server's tags now
+ * @param advisories publishes an advisory in an account, or in the system account for null; called on the control lane
+ */
+public record ClusterParts(
+        PeerNetwork network,
+        Consensus consensus,
+        Pace pace,
+        long checkpointBytes,
+        Supplier<Surroundings> surroundings,
+        Supplier<List<String>> tags,
+        Advisories advisories) {
+
+    /** A deposed leader reads so much of its log again in less than a second. */
+    public static final long CHECKPOINT_BYTES = 64L << 20;
+
+    /** The way to those who listen to advisories. */
+    @FunctionalInterface
+    public interface Advisories {
+        /** Publishes in the account with this name, or in the system account for null. */
+        void publish(@Nullable String account, Advisory advisory);
+    }
+}

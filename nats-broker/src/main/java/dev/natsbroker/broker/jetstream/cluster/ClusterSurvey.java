@@ -1,0 +1,102 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.model.PeerInfo;
+import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Gathers what monitoring shows of the cluster. Used on the control lane. */
+record ClusterSurvey(ClusterContext cluster, Seat meta, Groups groups, Homes homes, Reconciler reconciler) {
+
+    ClusterFigures figures() {
+        Map<Long, ClusterFigures.Group> shown = new TreeMap<>();
+        groups.joined()
+                .forEach((id, group) -> shown.put(
+                        id,
+                        show(
+                                group.seat(),
+                                group.seat().group().servers(),
+                                group.streams().copies().size())));
+        ClusterFigures.Group ofMeta = show(meta, cluster.catalog().serverNames(false), 0);
+        return new ClusterFigures(
+                new ClusterInfos(cluster).clusterName(),
+                ofMeta,
+                List.copyOf(shown.values()),
+                metaProblem(ofMeta),
+                streamProblems(shown),
+                groups.elections(),
+                groups.times().count(),
+                groups.times().totalNanos());
+    }
+
+    private ClusterFigures.Group show(Seat seat, Set<String> servers, int streams) {
+        ReplicaStatus status = seat.status();
+        String leader = Objects.requireNonNullElse(
+                cluster.roster().leaderOf(seat.group().id()), "");
+        List<PeerInfo> replicas = new ClusterInfos(cluster).replicas(servers, leader, status.log());
+        return new ClusterFigures.Group(
+                ClusterInfos.nameOf(seat), leader, leader.equals(cluster.self()), status, replicas, streams);
+    }
+
+    private @Nullable String metaProblem(ClusterFigures.Group group) {
+        if (group.leader().isEmpty()) {
+            return ClusterFigures.NO_META_LEADER;
+        }
+        boolean isCurrent = group.status().isCurrent(cluster.self())
+                && homes.local().isServing()
+                && cluster.catalog().serverNames(false).contains(cluster.self());
+        return isCurrent ? null : "JetStream is not current with the meta leader";
+    }
+
+    private Map<StreamKey, String> streamProblems(Map<Long, ClusterFigures.Group> shown) {
+        Map<StreamKey, String> problems = new HashMap<>(reconciler.failures());
+        for (StreamRecord stream : cluster.catalog().streams()) {
+            ClusterFigures.Group group = shown.get(stream.site().group());
+            String problem = group == null ? null : problemOf(group);
+            if (problem != null) {
+                problems.put(stream.key(), problem);
+            }
+        }
+        return problems;
+    }
+
+    private @Nullable String problemOf(ClusterFigures.Group group) {
+        if (group.status().trouble() != null) {
+            return "the replica " + group.status().trouble();
+        }
+        if (group.leader().isEmpty()) {
+            return "its group has no leader";
+        }
+        if (groups.isFull()) {
+            return "the disk is full";
+        }
+        return group.status().isCurrent(cluster.self()) ? null : "the replica is catching up";
+    }
+
+    /** The streams that this server follows, of those that are wanted. */
+    CompletableFuture<List<FollowedStream>> followed(Predicate<StreamKey> wanted) {
+        Queue<FollowedStream> found = new ConcurrentLinkedQueue<>();
+        List<CompletableFuture<?>> asking = new ArrayList<>();
+        for (StreamRecord stream : cluster.catalog().streams()) {
+            CompletableFuture<FollowedStream> replica =
+                    wanted.test(stream.key()) ? new ReplicaInfos(cluster, groups).of(stream) : null;
+            if (replica != null) {
+                asking.add(replica.thenAccept(found::add));
+            }
+        }
+        return CompletableFuture.allOf(asking.toArray(CompletableFuture[]::new))
+                .handle((done, failure) -> List.copyOf(found));
+    }
+}

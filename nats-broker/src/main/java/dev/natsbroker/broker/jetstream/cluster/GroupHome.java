@@ -1,0 +1,88 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
+import dev.natsbroker.broker.jetstream.group.GroupLead;
+import dev.natsbroker.broker.jetstream.meta.Site;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.model.ClusterInfo;
+import dev.natsbroker.broker.jetstream.peer.Attempts;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** The streams of a group during one term of this server. Owned by the control lane. */
+final class GroupHome extends Home {
+
+    private final ClusterContext cluster;
+    private final Seat seat;
+    private final GroupLead lead;
+    private final Instant since;
+    private boolean isResting;
+
+    GroupHome(ClusterContext cluster, Seat seat, GroupLead lead) {
+        super(lead.takeCopies());
+        this.cluster = cluster;
+        this.seat = seat;
+        this.lead = lead;
+        this.since = cluster.hosting().setup().clock().now();
+    }
+
+    Seat seat() {
+        return seat;
+    }
+
+    long term() {
+        return lead.term();
+    }
+
+    boolean isResting() {
+        return isResting;
+    }
+
+    /** Stops the streams, and makes another server the leader once all that they have done is committed. */
+    CompletableFuture<Void> handOver(String server) {
+        if (isResting) {
+            return Attempts.unavailable();
+        }
+        isResting = true;
+        return cluster.onControl(lead.rest())
+                .thenCompose(rested -> seat.handOver(server))
+                .whenComplete((done, failure) -> isResting = false);
+    }
+
+    @Override
+    boolean holds(Site site) {
+        return site.group() == seat.group().id();
+    }
+
+    @Override
+    boolean accepts(long revision) {
+        return revision >= lead.fence() && !isResting;
+    }
+
+    @Override
+    CompletableFuture<StreamCopy> create(long revision, long number, StreamDefinition definition) {
+        return lead.create(revision, number, definition);
+    }
+
+    @Override
+    CompletableFuture<Boolean> drop(long revision, long number, StreamCopy copy, boolean isDeleted) {
+        return lead.drop(revision, number, isDeleted);
+    }
+
+    @Override
+    <T> CompletableFuture<T> act(long revision, Supplier<CompletableFuture<T>> work) {
+        return lead.act(revision, work);
+    }
+
+    @Override
+    CompletableFuture<Boolean> confirm() {
+        return lead.confirm();
+    }
+
+    @Override
+    ClusterInfo describe(StreamKey key) {
+        return new ClusterInfos(cluster).ofGroup(key, seat, since);
+    }
+}

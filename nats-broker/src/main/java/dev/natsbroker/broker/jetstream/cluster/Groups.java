@@ -1,0 +1,193 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.disk.Folders;
+import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.group.CommitTimes;
+import dev.natsbroker.broker.jetstream.group.GroupLead;
+import dev.natsbroker.broker.jetstream.group.StreamGroup;
+import dev.natsbroker.broker.jetstream.meta.CatalogChange;
+import dev.natsbroker.broker.jetstream.meta.GroupRecord;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.model.ClusterInfo;
+import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/** This server's replicas of the groups that the catalog names it in. Owned by the control lane, except where noted. */
+final class Groups {
+
+    private static final Duration QUORUM_LOST_AFTER = Duration.ofSeconds(10);
+    /** With less space than this streams refuse messages: deleting one needs space in the logs. */
+    private static final long SPACE_BYTES_MIN = 64L << 20;
+
+    /** A group that this server belongs to. */
+    final class Joined implements StreamGroup.Listener {
+
+        private final StreamGroup streams;
+        private final Seat seat;
+        private long ledAt = cluster.pace().nanoTime();
+
+        private Joined(GroupRecord group) {
+            String name = cluster.charter().id() + '-' + group.id();
+            this.streams =
+                    new StreamGroup(cluster.replicas(), cluster.hosting(), name, directoryOf(group.id()), times, this);
+            this.seat = new Seat(cluster, identity, group, streams.replica());
+        }
+
+        StreamGroup streams() {
+            return streams;
+        }
+
+        Seat seat() {
+            return seat;
+        }
+
+        @Override
+        public void leading(GroupLead lead) {
+            cluster.control().execute(() -> {
+                cluster.log()
+                        .info("JetStream: this server leads group "
+                                + seat.status().group() + " in term " + lead.term());
+                elections.increment();
+                homes.led().put(seat.group().id(), new GroupHome(cluster, seat, lead));
+                onRoleChange.run();
+            });
+        }
+
+        @Override
+        public void deposed() {
+            cluster.control().execute(() -> {
+                homes.led().remove(seat.group().id());
+                onRoleChange.run();
+            });
+        }
+    }
+
+    private final ClusterContext cluster;
+    private final StoreIdentity identity;
+    private final Homes homes;
+    private final Runnable onRoleChange;
+    private final Map<Long, Joined> joined = new ConcurrentHashMap<>();
+    private final CommitTimes times = new CommitTimes();
+    private final LongAdder elections = new LongAdder();
+    private CompletableFuture<?> leaving = CompletableFuture.completedFuture(null);
+    private volatile boolean isFull;
+    private boolean isClosed;
+
+    Groups(ClusterContext cluster, StoreIdentity identity, Homes homes, Runnable onRoleChange) {
+        this.cluster = cluster;
+        this.identity = identity;
+        this.homes = homes;
+        this.onRoleChange = onRoleChange;
+    }
+
+    private Path directoryOf(long group) {
+        return cluster.directory().resolve(Long.toString(group));
+    }
+
+    /** By their ids; any thread may ask. */
+    Map<Long, Joined> joined() {
+        return joined;
+    }
+
+    CommitTimes times() {
+        return times;
+    }
+
+    long elections() {
+        return elections.sum();
+    }
+
+    boolean isFull() {
+        return isFull;
+    }
+
+    void follow(CatalogChange change) {
+        if (isClosed) {
+            return;
+        }
+        for (GroupRecord group : change.groups()) {
+            if (group.servers().contains(cluster.self()) && !joined.containsKey(group.id())) {
+                Joined made = new Joined(group);
+                joined.put(group.id(), made);
+                made.seat.open();
+            }
+        }
+        change.removedGroups().forEach(this::leave);
+    }
+
+    private void leave(long group) {
+        Joined left = joined.remove(group);
+        if (left != null) {
+            ReplicaContext replicas = cluster.replicas();
+            CompletableFuture<Void> removed = left.seat
+                    .close()
+                    .thenCompose(closed -> replicas.write(
+                            cluster.control(), () -> Folders.remove(replicas.disk(), directoryOf(group))))
+                    .exceptionally(failure -> {
+                        cluster.log()
+                                .warn("JetStream: cannot remove " + directoryOf(group)
+                                        + ", which is not needed any more: " + failure);
+                        return null;
+                    });
+            leaving = CompletableFuture.allOf(leaving, removed);
+        }
+    }
+
+    /** Called about once a second. */
+    void review() {
+        joined.values().forEach(this::watchQuorum);
+        if (!joined.isEmpty()) {
+            ReplicaContext replicas = cluster.replicas();
+            replicas.read(cluster.control(), () -> replicas.disk().usableBytes(cluster.directory()) < SPACE_BYTES_MIN)
+                    .thenAccept(this::noteSpace);
+        }
+    }
+
+    private void noteSpace(boolean lacksSpace) {
+        if (lacksSpace && !isFull) {
+            cluster.log()
+                    .warn("JetStream: less than 64 MiB are left for " + cluster.directory()
+                            + ": the replicated streams that this server leads"
+                            + " refuse messages. Purge or delete what is not needed, or make the disk larger");
+        }
+        isFull = lacksSpace;
+        joined.values().forEach(group -> group.streams.full(lacksSpace));
+    }
+
+    private void watchQuorum(Joined group) {
+        GroupRecord record = group.seat.group();
+        if (cluster.roster().leaderOf(record.id()) != null) {
+            group.ledAt = cluster.pace().nanoTime();
+        } else if (cluster.pace().hasPassed(QUORUM_LOST_AFTER, group.ledAt)) {
+            group.ledAt = cluster.pace().nanoTime();
+            cluster.log()
+                    .warn("JetStream: group " + group.seat.status().group()
+                            + " has no leader, its streams wait: a majority of " + new TreeSet<>(record.servers())
+                            + " has to run and be connected");
+            group.streams.copies().forEach(copy -> tellQuorumLost(group, copy));
+        }
+    }
+
+    private void tellQuorumLost(Joined group, StreamCopy copy) {
+        StreamKey key = Home.keyOf(copy);
+        ClusterInfo servers = new ClusterInfos(cluster).ofGroup(key, group.seat, null);
+        ClusterParts.Advisories advisories = cluster.parts().advisories();
+        advisories.publish(key.account(), ClusterAdvisory.quorumLost(key, null, servers));
+        cluster.onControl(copy.ask(copy::consumers))
+                .thenAccept(consumers -> consumers.forEach(each -> advisories.publish(
+                        key.account(),
+                        ClusterAdvisory.quorumLost(key, each.definition().name(), servers))));
+    }
+
+    CompletableFuture<?> close() {
+        isClosed = true;
+        joined.values().forEach(group -> leaving = CompletableFuture.allOf(leaving, group.seat.close()));
+        return leaving;
+    }
+}

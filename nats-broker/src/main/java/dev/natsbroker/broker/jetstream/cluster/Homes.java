@@ -1,0 +1,90 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.engine.StreamEntry;
+import dev.natsbroker.broker.jetstream.meta.Site;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The places where this server may change streams now. Owned by the control lane. */
+final class Homes {
+
+    /** A copy, and where it is. */
+    record Held(Home home, StreamCopy copy) {}
+
+    private final ClusterContext cluster;
+    private final LocalHome local;
+    private final Map<Long, GroupHome> led = new TreeMap<>();
+
+    Homes(ClusterContext cluster) {
+        this.cluster = cluster;
+        this.local = new LocalHome(cluster);
+    }
+
+    LocalHome local() {
+        return local;
+    }
+
+    /** The groups that this server leads, by their ids. */
+    Map<Long, GroupHome> led() {
+        return led;
+    }
+
+    /** Those that may act on the catalog as this server knows it. */
+    List<Home> acting() {
+        List<Home> all = new ArrayList<>(led.values());
+        all.add(local);
+        all.removeIf(home -> !home.accepts(cluster.catalog().revision()));
+        return all;
+    }
+
+    /** The one of them that a site names, or null. */
+    @Nullable
+    Home of(Site site) {
+        Home home = site.isReplicated() ? led.get(site.group()) : local;
+        return home != null
+                        && home.holds(site)
+                        && home.accepts(cluster.catalog().revision())
+                ? home
+                : null;
+    }
+
+    /** The copy that a site names, if it is in one of them. */
+    @Nullable
+    Held find(StreamKey key, Site site) {
+        Home home = of(site);
+        if (home != null) {
+            for (StreamCopy copy : home.copiesOf(key)) {
+                if (cluster.numberOf(copy) == site.copy()) {
+                    return new Held(home, copy);
+                }
+            }
+        }
+        return null;
+    }
+
+    /** The copy that counts; fails with 10008 if this server does not lead it. */
+    Held require(StreamKey key) {
+        StreamRecord stream = cluster.catalog().find(key);
+        Held held = stream == null ? null : find(key, stream.site());
+        if (held == null) {
+            throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
+        }
+        return held;
+    }
+
+    /** The stream if it runs on this server, or null. */
+    @Nullable
+    StreamEntry running(StreamKey key) {
+        StreamRecord stream = cluster.catalog().find(key);
+        Held held = stream == null ? null : find(key, stream.site());
+        StreamEntry entry = held == null ? null : held.copy.entry();
+        return entry != null && entry.account().find(key.name()) == entry ? entry : null;
+    }
+}

@@ -1,0 +1,114 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.meta.MetaGroup;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.Placement;
+import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.ServerProfile;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Hands what this server leads to others. Owned by the control lane. */
+public final class Leadership {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    private final ClusterContext cluster;
+    private final Homes homes;
+    private final MetaGroup meta;
+    private final Seat metaSeat;
+    private final Runnable onChange;
+    private CompletableFuture<?> resigning = CompletableFuture.completedFuture(null);
+
+    /** @param onChange is notified when a group has stopped serving its streams, or has to serve them again */
+    Leadership(ClusterContext cluster, Homes homes, MetaGroup meta, Seat metaSeat, Runnable onChange) {
+        this.cluster = cluster;
+        this.homes = homes;
+        this.meta = meta;
+        this.metaSeat = metaSeat;
+        this.onChange = onChange;
+    }
+
+    /** Has another server lead a stream, and with it the other streams of its group. Completes when that server serves them. */
+    public CompletableFuture<Boolean> stepDown(StreamKey key, @Nullable Placement wanted) {
+        if (!(homes.require(key).home() instanceof GroupHome home)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return handOver(home, successor(home.seat(), wanted)).thenCompose(done -> awaitSuccessor(home.seat()));
+    }
+
+    /** The same for the meta group. */
+    public CompletableFuture<Boolean> stepDownMeta(@Nullable Placement wanted) {
+        return refused(metaSeat.handOver(successor(metaSeat, wanted))).thenCompose(done -> awaitSuccessor(metaSeat));
+    }
+
+    /** Hands over everything for which there is a successor. Never fails. */
+    CompletableFuture<?> resignAll() {
+        if (resigning.isDone()) {
+            List<CompletableFuture<Void>> all = new ArrayList<>();
+            for (GroupHome home : List.copyOf(homes.led().values())) {
+                List<String> successors = home.seat().successors();
+                if (!successors.isEmpty()) {
+                    all.add(handOver(home, successors.get(all.size() % successors.size())));
+                }
+            }
+            if (meta.isLeader()) {
+                metaSeat.successors().stream()
+                        .findFirst()
+                        .map(metaSeat::handOver)
+                        .ifPresent(all::add);
+            }
+            resigning = CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
+                    .exceptionally(failure -> null);
+        }
+        return resigning;
+    }
+
+    private CompletableFuture<Void> handOver(GroupHome home, String server) {
+        CompletableFuture<Void> handedOver = home.handOver(server);
+        onChange.run();
+        return refused(handedOver.whenComplete((done, failure) -> onChange.run()));
+    }
+
+    private static CompletableFuture<Void> refused(CompletableFuture<Void> handOver) {
+        return handOver.exceptionally(failure -> {
+            throw JetStreamError.RAFT_GENERAL.toException("the other server did not take over: "
+                    + Attempts.causeOf(failure).getMessage());
+        });
+    }
+
+    private CompletableFuture<Boolean> awaitSuccessor(Seat seat) {
+        return cluster.attempts().await(PATIENCE, () -> {
+            String leader = cluster.roster().leaderOf(seat.group().id());
+            return leader != null && !leader.equals(cluster.self());
+        });
+    }
+
+    private String successor(Seat seat, @Nullable Placement wanted) {
+        String preferred = wanted == null ? "" : wanted.preferred();
+        if (preferred.equals(cluster.self())) {
+            throw JetStreamError.CLUSTER_NO_PEERS.toException(
+                    "preferred server \"" + preferred + "\" is already leader");
+        }
+        if (!preferred.isEmpty() && !seat.status().log().voters().contains(preferred)) {
+            throw JetStreamError.CLUSTER_NO_PEERS.toException("preferred server \"" + preferred + "\" not known");
+        }
+        return seat.successors().stream()
+                .filter(server -> wanted == null || suits(server, wanted))
+                .findFirst()
+                .orElseThrow(() -> JetStreamError.CLUSTER_NO_PEERS.toException("no replacement peer connected"));
+    }
+
+    private boolean suits(String server, Placement wanted) {
+        ServerProfile profile =
+                Objects.requireNonNull(cluster.catalog().servers().get(server)).profile();
+        return (wanted.preferred().isEmpty() || wanted.preferred().equals(server))
+                && (wanted.cluster().isEmpty() || wanted.cluster().equals(profile.cluster()))
+                && wanted.tags().stream().allMatch(profile::hasTag);
+    }
+}

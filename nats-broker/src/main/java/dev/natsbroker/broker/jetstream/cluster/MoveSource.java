@@ -1,0 +1,56 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
+import dev.natsbroker.broker.jetstream.move.GapPage;
+import dev.natsbroker.broker.jetstream.move.LastPage;
+import dev.natsbroker.broker.jetstream.move.MessagePage;
+import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.Call;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Gives the pages of a moving stream that this server leads to its target. Owned by the control lane. */
+final class MoveSource {
+
+    /** @param from the sequence that the page begins at */
+    record PageRequest(MoveDecisions.Stage stage, long from) {}
+
+    static final Call<PageRequest, byte[]> MESSAGES = new Call<>("move-messages", PageRequest.class, byte[].class);
+    static final Call<PageRequest, GapPage> GAPS = new Call<>("move-gaps", PageRequest.class, GapPage.class);
+    static final Call<PageRequest, LastPage> LAST = new Call<>("move-last", PageRequest.class, LastPage.class);
+
+    private final ClusterContext cluster;
+    private final Homes homes;
+
+    MoveSource(ClusterContext cluster, Homes homes) {
+        this.cluster = cluster;
+        this.homes = homes;
+    }
+
+    void start() {
+        cluster.answer(MESSAGES, request -> read(request.stage, copy -> MessagePage.read(copy.store(), request.from)));
+        cluster.answer(GAPS, request -> read(request.stage, copy -> GapPage.read(copy.store(), request.from)));
+        cluster.answer(LAST, request -> read(request.stage, LastPage::read));
+    }
+
+    /**
+     * The first page of a frozen stream stops it. The answer waits until the revision that has frozen it is in the log, so that no later leader
+     * starts it again.
+     */
+    private <T> CompletableFuture<T> read(MoveDecisions.Stage stage, Function<StreamCopy, T> page) {
+        if (!stage.equals(MoveDecisions.Stage.of(cluster.catalog().find(stage.key())))) {
+            return Attempts.unavailable();
+        }
+        Homes.Held held = homes.require(stage.key());
+        return held.home()
+                .act(
+                        cluster.catalog().revision(),
+                        () -> held.copy().ask(() -> {
+                            if (stage.frozenAt() != 0) {
+                                held.copy().stop();
+                            }
+                            return page.apply(held.copy());
+                        }));
+    }
+}

@@ -1,0 +1,132 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.meta.Move;
+import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
+import dev.natsbroker.broker.jetstream.meta.Site;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.move.MessagePage;
+import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.Call;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * Fetches the streams that move to homes of this server. A pass copies the messages, then what has left meanwhile, and asks the meta leader for the
+ * next stage: the first pass ends with the stream frozen, the second one with the stream here. Any leader can continue after any other. Owned by
+ * the control lane.
+ */
+final class MoveTarget {
+
+    static final Call<MoveDecisions.Stage, Long> ADVANCE =
+            new Call<>("move-advance", MoveDecisions.Stage.class, Long.class);
+
+    private static final int STREAMS_AT_ONCE = 4;
+    private static final Duration PATIENCE = Duration.ofMillis(500);
+
+    private final ClusterContext cluster;
+    private final Homes homes;
+    private final Set<StreamKey> waiting = new LinkedHashSet<>();
+    private final Set<StreamKey> running = new HashSet<>();
+
+    MoveTarget(ClusterContext cluster, Homes homes) {
+        this.cluster = cluster;
+        this.homes = homes;
+    }
+
+    /** Fetches a stream if it moves here. One that is frozen does not wait for its turn. */
+    void consider(StreamKey key) {
+        StreamRecord stream = cluster.catalog().find(key);
+        Move move = stream == null ? null : stream.move();
+        Homes.Held target = move == null ? null : homes.find(key, move.target());
+        if (stream == null || target == null || running.contains(key)) {
+            return;
+        }
+        if (running.size() >= STREAMS_AT_ONCE && stream.frozenAt() == 0) {
+            waiting.add(key);
+            return;
+        }
+        running.add(key);
+        new Pass(Objects.requireNonNull(MoveDecisions.Stage.of(stream)), stream.site(), target)
+                .run()
+                .exceptionallyCompose(failure -> cluster.pace().pause(PATIENCE, cluster.control()))
+                .thenRunAsync(() -> ended(key), cluster.control());
+    }
+
+    private void ended(StreamKey key) {
+        running.remove(key);
+        while (running.size() < STREAMS_AT_ONCE && !waiting.isEmpty()) {
+            StreamKey next = waiting.iterator().next();
+            waiting.remove(next);
+            consider(next);
+        }
+        consider(key);
+    }
+
+    private final class Pass {
+
+        private final MoveDecisions.Stage stage;
+        private final Site source;
+        private final Homes.Held target;
+
+        Pass(MoveDecisions.Stage stage, Site source, Homes.Held target) {
+            this.stage = stage;
+            this.source = source;
+            this.target = target;
+        }
+
+        CompletableFuture<Void> run() {
+            return write(copy -> copy.store().lastSequence() + 1)
+                    .thenCompose(from -> pages(
+                            MoveSource.MESSAGES,
+                            from,
+                            (page, copy) -> MessagePage.apply(page, copy.store())
+                                    ? 0
+                                    : copy.store().lastSequence() + 1))
+                    .thenCompose(done -> pages(MoveSource.GAPS, 0, (page, copy) -> page.apply(copy.store())))
+                    .thenCompose(done -> stage.frozenAt() == 0 ? CompletableFuture.completedFuture(true) : lastPage())
+                    .thenCompose(done -> cluster.askMetaLeader(ADVANCE, stage))
+                    .thenCompose(revision -> cluster.attempts()
+                            .await(PATIENCE, () -> cluster.catalog().revision() >= revision))
+                    .thenAccept(isKnown -> {});
+        }
+
+        private CompletableFuture<Boolean> lastPage() {
+            return pages(MoveSource.LAST, 0, (page, copy) -> {
+                page.apply(copy);
+                return 0L;
+            });
+        }
+
+        /** @param apply returns where the next page begins, 0 after the last one */
+        private <P> CompletableFuture<Boolean> pages(
+                Call<MoveSource.PageRequest, P> call, long from, BiFunction<P, StreamCopy, Long> apply) {
+            return cluster.attempts()
+                    .repeat(
+                            PATIENCE,
+                            () -> cluster.ask(
+                                    source.leaderIn(cluster.roster()), call, new MoveSource.PageRequest(stage, from)))
+                    .thenCompose(page -> write(copy -> apply.apply(page, copy)))
+                    .thenCompose(
+                            next -> next == 0 ? CompletableFuture.completedFuture(true) : pages(call, next, apply));
+        }
+
+        /** An earlier leader's pass may have ended the move meanwhile: then the stream runs here, and must not be touched. */
+        private CompletableFuture<Long> write(Function<StreamCopy, Long> change) {
+            long revision = cluster.catalog().revision();
+            if (!stage.equals(MoveDecisions.Stage.of(cluster.catalog().find(stage.key())))
+                    || !target.home().accepts(revision)) {
+                return Attempts.unavailable();
+            }
+            return cluster.onControl(target.home()
+                    .act(revision, () -> target.copy().ask(() -> change.apply(target.copy()))));
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.journal.JournalFailedException;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.jetstream.peer.Attempts;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Makes this server's streams follow the catalog. Whatever happens only marks streams as due; each then takes one {@linkplain StreamSteps step}
+ * after the other until there is none left. Owned by the control lane.
+ */
+final class Reconciler {
+
+    /** So that a new leader of thousands of streams leaves its event loops time for their sockets. */
+    private static final int STEPS_AT_ONCE = 128;
+
+    private static final Duration RETRY = Duration.ofMillis(250);
+
+    private final ClusterContext cluster;
+    private final Homes homes;
+    private final StreamSteps steps;
+    private final Runnable onServing;
+    private final Set<StreamKey> due = new LinkedHashSet<>();
+    private final Set<StreamKey> stepping = new HashSet<>();
+    private final Map<StreamKey, String> failures = new ConcurrentHashMap<>();
+    private boolean isStopped;
+
+    /** @param onServing is notified when a home has begun to serve its streams */
+    Reconciler(ClusterContext cluster, Homes homes, Runnable onServing) {
+        this.cluster = cluster;
+        this.homes = homes;
+        this.steps = new StreamSteps(cluster, homes, new Adoption(cluster, homes.local()));
+        this.onServing = onServing;
+    }
+
+    /** Looks at these streams, and at all streams of homes that can act for the first time. */
+    void review(Collection<StreamKey> keys) {
+        due.addAll(keys);
+        for (Home home : homes.acting()) {
+            if (!home.isSurveyed()) {
+                due.addAll(home.survey(cluster.catalog()));
+                onServing.run();
+            }
+        }
+        proceed();
+    }
+
+    /** Looks at all streams. */
+    void reviewAll() {
+        review(List.of());
+        homes.acting().forEach(home -> review(home.survey(cluster.catalog())));
+    }
+
+    /** Whether nothing is left to do for a stream. */
+    boolean isSettled(StreamKey key) {
+        return !due.contains(key) && !stepping.contains(key) && !failures.containsKey(key);
+    }
+
+    /** Why streams are not as they should be; any thread may ask. */
+    Map<StreamKey, String> failures() {
+        return Map.copyOf(failures);
+    }
+
+    void stop() {
+        isStopped = true;
+    }
+
+    private void proceed() {
+        while (!isStopped && !due.isEmpty() && stepping.size() < STEPS_AT_ONCE) {
+            StreamKey key = due.iterator().next();
+            due.remove(key);
+            if (!stepping.contains(key)) { // else it is looked at when its step ends
+                step(key);
+            }
+        }
+    }
+
+    private void step(StreamKey key) {
+        CompletableFuture<?> step = steps.next(key);
+        if (step == null) {
+            failures.remove(key);
+            seen(key);
+            return;
+        }
+        stepping.add(key);
+        step.whenCompleteAsync(
+                (done, failure) -> {
+                    stepping.remove(key);
+                    if (failure == null) {
+                        due.add(key);
+                    } else {
+                        failed(key, Attempts.causeOf(failure));
+                    }
+                    proceed();
+                },
+                cluster.control());
+    }
+
+    private void failed(StreamKey key, Throwable cause) {
+        boolean isPassing =
+                cause instanceof JetStreamException refusal && refusal.error().is(JetStreamError.CLUSTER_NOT_AVAILABLE)
+                        || cause instanceof JournalFailedException;
+        String text = String.valueOf(cause.getMessage());
+        if (!text.equals(failures.put(key, text)) && !isPassing) {
+            cluster.log()
+                    .error("JetStream: cannot set up stream " + key
+                            + " as the cluster has decided, which is tried again: " + cause);
+        }
+        seen(key);
+        cluster.pace().after(RETRY, cluster.control(), () -> review(List.of(key)));
+    }
+
+    private void seen(StreamKey key) {
+        for (Home home : homes.acting()) {
+            if (home.seen(key)) {
+                onServing.run();
+            }
+        }
+    }
+}

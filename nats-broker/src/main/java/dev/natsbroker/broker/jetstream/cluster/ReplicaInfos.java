@@ -1,0 +1,66 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.engine.JetStream;
+import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.engine.StreamInfos;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.model.StreamInfo;
+import dev.natsbroker.broker.jetstream.model.StreamState;
+import dev.natsbroker.broker.jetstream.store.StreamStore;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Shows streams of which this server has a replica that does not lead. Thread-safe. */
+record ReplicaInfos(ClusterContext cluster, Groups groups) {
+
+    /** Null if this server has no such replica. */
+    @Nullable
+    CompletableFuture<FollowedStream> of(StreamRecord stream) {
+        Groups.Joined group = groups.joined().get(stream.site().group());
+        StreamCopy copy =
+                group == null ? null : group.streams().copy(stream.site().copy());
+        if (group == null || copy == null || copy.entry() != null) {
+            return null;
+        }
+        return copy.ask(() -> {
+            List<String> consumers = copy.consumers().stream()
+                    .map(kept -> kept.definition().name())
+                    .toList();
+            return new FollowedStream(
+                    stream.account(), infoOf(stream, group.seat(), stateOf(copy.store(), consumers.size())), consumers);
+        });
+    }
+
+    private StreamInfo infoOf(StreamRecord stream, Seat seat, StreamState state) {
+        JetStream.Setup setup = cluster.hosting().setup();
+        return new StreamInfo(
+                stream.config(),
+                stream.created(),
+                state,
+                Objects.requireNonNullElse(setup.server().domain(), ""),
+                new ClusterInfos(cluster).ofGroup(stream.key(), seat, null),
+                null,
+                List.of(),
+                List.of(),
+                setup.clock().now());
+    }
+
+    private static StreamState stateOf(StreamStore store, int consumers) {
+        return new StreamState(
+                store.messages(),
+                store.bytes(),
+                store.firstSequence(),
+                StreamInfos.timeOf(store.firstTimeNanos()),
+                store.lastSequence(),
+                StreamInfos.timeOf(store.lastTimeNanos()),
+                store.subjectCount(),
+                Map.of(),
+                store.deletedCount(),
+                List.of(),
+                null,
+                consumers);
+    }
+}

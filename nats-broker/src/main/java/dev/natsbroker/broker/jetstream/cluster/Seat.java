@@ -1,0 +1,101 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.meta.GroupRecord;
+import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.Heartbeat;
+import dev.natsbroker.broker.jetstream.replica.Replica;
+import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
+import dev.natsbroker.broker.replication.GroupStatus;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** This server's membership in one group: opens the replica until that succeeds, and closes it. Owned by the control lane. */
+final class Seat {
+
+    private static final Duration RETRY = Duration.ofSeconds(5);
+
+    private final ClusterContext cluster;
+    private final StoreIdentity identity;
+    private final GroupRecord group;
+    private final Replica replica;
+    private CompletableFuture<Void> opening = CompletableFuture.completedFuture(null);
+    private volatile boolean isOpen;
+    private boolean isClosed;
+
+    Seat(ClusterContext cluster, StoreIdentity identity, GroupRecord group, Replica replica) {
+        this.cluster = cluster;
+        this.identity = identity;
+        this.group = group;
+        this.replica = replica;
+    }
+
+    GroupRecord group() {
+        return group;
+    }
+
+    /** Thread-safe. */
+    ReplicaStatus status() {
+        return replica.status();
+    }
+
+    void open() {
+        if (!isClosed) {
+            opening = cluster.replicas()
+                    .write(cluster.control(), this::openFiles)
+                    .exceptionally(failure -> {
+                        cluster.log()
+                                .error("JetStream: cannot open this server's replica of group " + status().group()
+                                        + ", which is tried again; check the disk and its free space: "
+                                        + Attempts.causeOf(failure));
+                        cluster.pace().after(RETRY, cluster.control(), this::open);
+                        return null;
+                    });
+        }
+    }
+
+    private void openFiles() throws IOException {
+        if (!isOpen) {
+            replica.open(group.founders(), identity.isFounding(group), group.firstLeader());
+            isOpen = true;
+        }
+        identity.tookPart(group);
+    }
+
+    /** See {@link ReplicatedLog#members}. */
+    void members(Set<String> servers, Set<String> removed) {
+        if (isOpen && !isClosed) {
+            replica.log().members(servers, removed);
+        }
+    }
+
+    /** The other members that can take over now, the best one first. */
+    List<String> successors() {
+        Map<String, Heartbeat> online = cluster.roster().online();
+        Set<String> members = cluster.catalog().serverNames(false);
+        return status().log().followers().stream()
+                .filter(follower ->
+                        ClusterInfos.isCurrent(follower) && cluster.roster().isStaying(follower.server()))
+                .map(GroupStatus.Follower::server)
+                .filter(server -> members.contains(server) && online.containsKey(server))
+                .sorted(Comparator.comparing((String server) -> Objects.requireNonNull(online.get(server))
+                                .leads()
+                                .size())
+                        .thenComparing(server -> server))
+                .toList();
+    }
+
+    CompletableFuture<Void> handOver(String server) {
+        return cluster.onControl(replica.log().handOver(server));
+    }
+
+    CompletableFuture<Void> close() {
+        isClosed = true;
+        return cluster.onControl(opening.thenCompose(done -> replica.close()));
+    }
+}

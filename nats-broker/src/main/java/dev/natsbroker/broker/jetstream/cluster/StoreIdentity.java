@@ -1,0 +1,99 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.Folders;
+import dev.natsbroker.broker.jetstream.meta.GroupRecord;
+import dev.natsbroker.broker.jetstream.peer.Charter;
+import dev.natsbroker.broker.jetstream.replica.RecordFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The file that says whose store this is. Without it the server is a new one under an old name, and has to be admitted to its groups again.
+ * Thread-safe; changes wait for the device.
+ */
+final class StoreIdentity {
+
+    /**
+     * What the file holds.
+     *
+     * @param server the name of the server
+     * @param store made by chance at the first start
+     * @param charter the cluster, once there is one
+     * @param groups the groups in which it has taken part: if the log of one is missing, it was lost
+     */
+    private record Contents(
+            String server, String store, @Nullable Charter charter, Set<Long> groups) {}
+
+    private final RecordFile<Contents> file;
+    /** Groups are opened side by side, and each is added to the one file. */
+    private final ReentrantLock writing = new ReentrantLock();
+
+    private volatile Contents contents;
+
+    private StoreIdentity(RecordFile<Contents> file, Contents contents) {
+        this.file = file;
+        this.contents = contents;
+    }
+
+    static StoreIdentity open(Disk disk, Path directory, String server, RandomGenerator random) throws IOException {
+        Folders.make(disk, directory);
+        RecordFile<Contents> file = new RecordFile<>(disk, directory.resolve("identity"), Contents.class);
+        Contents found = file.read();
+        if (found != null && found.charter != null && !found.server.equals(server)) {
+            throw new IOException("The JetStream store " + directory.getParent() + " belongs to server '" + found.server
+                    + "', but this one is named '" + server + "': set server_name to '" + found.server
+                    + "', or start with an empty store_dir");
+        }
+        if (found == null || !found.server.equals(server)) {
+            found = new Contents(server, Long.toHexString(random.nextLong()), null, Set.of());
+            file.write(found);
+        }
+        return new StoreIdentity(file, found);
+    }
+
+    String store() {
+        return contents.store;
+    }
+
+    @Nullable
+    Charter charter() {
+        return contents.charter;
+    }
+
+    void join(Charter charter) throws IOException {
+        change(old -> new Contents(old.server, old.store, charter, old.groups));
+    }
+
+    /** Whether this very store is among the founders of a group, and has never promised anything there. */
+    boolean isFounding(GroupRecord group) {
+        return contents.store.equals(group.founders().get(contents.server)) && !contents.groups.contains(group.id());
+    }
+
+    void tookPart(GroupRecord group) throws IOException {
+        change(old -> {
+            Set<Long> groups = new TreeSet<>(old.groups);
+            groups.add(group.id());
+            return new Contents(old.server, old.store, old.charter, groups);
+        });
+    }
+
+    private void change(UnaryOperator<Contents> change) throws IOException {
+        writing.lock();
+        try {
+            Contents changed = change.apply(contents);
+            if (!changed.equals(contents)) {
+                file.write(changed);
+                contents = changed;
+            }
+        } finally {
+            writing.unlock();
+        }
+    }
+}

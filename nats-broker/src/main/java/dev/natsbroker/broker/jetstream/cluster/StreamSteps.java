@@ -1,0 +1,127 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.events.AssetAction;
+import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
+import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
+import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
+import dev.natsbroker.broker.jetstream.engine.StreamEntry;
+import dev.natsbroker.broker.jetstream.meta.Catalog;
+import dev.natsbroker.broker.jetstream.meta.Site;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.model.ClusterInfo;
+import dev.natsbroker.broker.jetstream.peer.Attempts;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the next thing that this server has to do so that a stream is as the catalog says. Owned by the control lane. */
+final class StreamSteps {
+
+    private final ClusterContext cluster;
+    private final Catalog catalog;
+    private final Homes homes;
+    private final Adoption adoption;
+    private final MoveTarget arrivals;
+
+    StreamSteps(ClusterContext cluster, Homes homes, Adoption adoption) {
+        this.cluster = cluster;
+        this.catalog = cluster.catalog();
+        this.homes = homes;
+        this.adoption = adoption;
+        this.arrivals = new MoveTarget(cluster, homes);
+    }
+
+    /** Begins the next step; null if there is nothing to do. */
+    @Nullable
+    CompletableFuture<?> next(StreamKey key) {
+        StreamRecord stream = catalog.find(key);
+        CompletableFuture<?> step = clearAway(key, stream);
+        if (step != null || stream == null) {
+            return step;
+        }
+        for (Site site : stream.sites()) {
+            Home home = homes.of(site);
+            if (home != null && homes.find(key, site) == null) {
+                return create(home, stream, site);
+            }
+        }
+        arrivals.consider(key);
+        Homes.Held held = homes.find(key, stream.site());
+        return held == null ? null : run(held, stream);
+    }
+
+    /** A copy is deleted only if the catalog has placed it once and does not name it any more. */
+    private @Nullable CompletableFuture<?> clearAway(StreamKey key, @Nullable StreamRecord stream) {
+        for (Home home : homes.acting()) {
+            for (StreamCopy copy : home.copiesOf(key)) {
+                long number = cluster.numberOf(copy);
+                if (number == 0) {
+                    return adoption.next(copy, stream);
+                }
+                if (number <= catalog.revision()
+                        && (stream == null || stream.sites().stream().noneMatch(site -> site.copy() == number))) {
+                    return cluster.onControl(home.drop(catalog.revision(), number, copy, true))
+                            .thenRun(() -> home.remove(copy));
+                }
+            }
+        }
+        return null;
+    }
+
+    private CompletableFuture<?> create(Home home, StreamRecord stream, Site site) {
+        StreamDefinition definition =
+                new StreamDefinition(stream.account(), stream.created(), stream.config(), cluster.assignment(site));
+        return cluster.onControl(home.create(catalog.revision(), site.copy(), definition))
+                .thenAccept(copy -> {
+                    home.add(copy);
+                    if (site.equals(stream.site())) {
+                        cluster.parts()
+                                .advisories()
+                                .publish(
+                                        stream.account(), AssetAction.ofStream(copy.name(), AssetAction.Action.CREATE));
+                    }
+                });
+    }
+
+    private @Nullable CompletableFuture<?> run(Homes.Held held, StreamRecord stream) {
+        JetStreamAccount account = cluster.engine().account(stream.account());
+        StreamEntry entry = held.copy().entry();
+        if (account == null || stream.frozenAt() != 0) {
+            return null;
+        }
+        if (entry == null) {
+            // An older stream of this name may still run in another home.
+            return account.find(stream.config().name()) == null ? start(held, account, stream) : Attempts.unavailable();
+        }
+        if (entry.config().inForce().equals(stream.config().inForce())) {
+            return null;
+        }
+        return cluster.onControl(held.home().act(catalog.revision(), () -> CompletableFuture.completedFuture(entry)))
+                .thenCompose(fenced -> account.change(entry, stream.config()));
+    }
+
+    private CompletableFuture<?> start(Homes.Held held, JetStreamAccount account, StreamRecord stream) {
+        StreamKey key = stream.key();
+        return held.home()
+                .act(
+                        catalog.revision(),
+                        () -> held.copy()
+                                .ask(() -> held.copy()
+                                        .start(account, () -> held.home().describe(key))))
+                .thenCompose(consumers -> consumers.stream().listening().thenApply(done -> consumers))
+                .thenAcceptAsync(
+                        consumers -> announce(key, consumers, held.home().describe(key)), cluster.control());
+    }
+
+    private void announce(StreamKey key, StreamConsumers consumers, ClusterInfo servers) {
+        if (!servers.replicas().isEmpty()) {
+            ClusterParts.Advisories advisories = cluster.parts().advisories();
+            advisories.publish(key.account(), ClusterAdvisory.leaderElected(key, null, servers));
+            consumers
+                    .snapshot()
+                    .forEach(each -> advisories.publish(
+                            key.account(), ClusterAdvisory.leaderElected(key, each.name(), servers)));
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package dev.natsbroker.broker.jetstream.engine;
+
+import dev.natsbroker.broker.jetstream.journal.SharedLog;
+import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
+import dev.natsbroker.broker.jetstream.stream.core.CommitQueue;
+
+/** A replicated log on a lane, with the answers that wait for it. Owned by the lane. */
+public final class AttachedLog {
+
+    /** How much the streams of the log may hold in memory only. */
+    private static final long UNWRITTEN_BYTES_MAX = 4 << 20;
+
+    private final LaneStores stores;
+    private final JetStreamLane lane;
+    private final LaneLog log;
+
+    AttachedLog(LaneStores stores, JetStreamLane lane, LaneLog log, SharedLog opened) {
+        this.stores = stores;
+        this.lane = lane;
+        this.log = log;
+        log.opened(opened, UNWRITTEN_BYTES_MAX);
+        lane.add(log);
+    }
+
+    /** The answers that wait for the log. */
+    public CommitQueue commits() {
+        return log.commits();
+    }
+
+    /** The stream in a store that writes to this log. */
+    public StreamCopy copyOf(FileStreamStore store, StreamDefinition definition) {
+        FileStorage storage = new FileStorage(lane, log, store);
+        storage.begin(definition.config());
+        return new StreamCopy(stores, storage, definition);
+    }
+
+    /** Takes the log off the lane. */
+    public void detach() {
+        lane.remove(log);
+    }
+}

@@ -1,0 +1,106 @@
+package dev.natsbroker.broker.jetstream.engine;
+
+import dev.natsbroker.broker.jetstream.journal.CommandLog;
+import dev.natsbroker.broker.jetstream.journal.SharedLog;
+import dev.natsbroker.broker.jetstream.store.file.FileStoreContext;
+import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
+import dev.natsbroker.broker.lane.Lane;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** What a cluster needs of the engine: lanes for its logs, and stores for streams with one replica. Thread-safe, except where noted. */
+public final class StreamHosting {
+
+    private final JetStream.Setup setup;
+    private final LaneStores stores;
+    private final List<JetStreamLane> lanes;
+    private final List<JetStreamRecovery.Recovered> stored;
+    private final Path directory;
+    private final AtomicInteger turn = new AtomicInteger();
+
+    StreamHosting(
+            JetStream.Setup setup,
+            LaneStores stores,
+            List<JetStreamLane> lanes,
+            List<JetStreamRecovery.Recovered> stored,
+            Path directory) {
+        this.setup = setup;
+        this.stores = stores;
+        this.lanes = lanes;
+        this.stored = stored;
+        this.directory = directory;
+    }
+
+    /** What the engine was started with. */
+    public JetStream.Setup setup() {
+        return setup;
+    }
+
+    /** The folder for all that the server holds together with others. */
+    public Path directory() {
+        return directory;
+    }
+
+    /** The lane for one more log. */
+    public Lane nextLane() {
+        return lanes.get(Math.floorMod(turn.getAndIncrement(), lanes.size())).lane();
+    }
+
+    /** Has {@code lane}, on which this is called, commit {@code log} at the end of each batch. */
+    public AttachedLog attach(Lane lane, SharedLog log) {
+        JetStreamLane host =
+                lanes.stream().filter(each -> each.lane() == lane).findFirst().orElseThrow();
+        StreamLane shared = host.shared().withCommits(setup.laneFactory().commitsOf(lane));
+        return new AttachedLog(stores, host, new LaneLog(host.number(), shared, setup.log()), log);
+    }
+
+    /** What a store needs that writes to {@code log}. */
+    public FileStoreContext fileContext(CommandLog log) {
+        return new FileStoreContext(
+                setup.disk(), log, setup.storage().background(), setup.storage().files());
+    }
+
+    /** The streams that the start has found on the local journals; called once. */
+    public List<StreamCopy> takeStored() {
+        List<StreamCopy> copies = stored.stream()
+                .map(each -> new StreamCopy(
+                        stores, new FileStorage(each.lane(), each.lane().local(), each.store()), each.definition()))
+                .toList();
+        stored.clear();
+        copies.forEach(
+                copy -> copy.change(() -> copy.storage().begin(copy.definition().config())));
+        return copies;
+    }
+
+    /** Makes an empty stream on this server alone. */
+    public CompletableFuture<StreamCopy> create(StreamDefinition definition) {
+        return stores.create(definition, storage -> {
+            storage.begin(definition.config());
+            return new StreamCopy(stores, storage, definition);
+        });
+    }
+
+    /** Stops a stream that the registry has restored by itself, to leave it to the cluster. Called on the control lane. */
+    public CompletableFuture<StreamCopy> takeOver(StreamEntry restored) {
+        return restored.ask(consumers -> {
+            StreamStorage storage = stores.storageOf(consumers.stream());
+            StreamCopy copy = new StreamCopy(stores, storage, storage.definition());
+            copy.runs(restored, consumers);
+            copy.stop();
+            return copy;
+        });
+    }
+
+    /** Deletes a stream that this server holds alone; see {@link StreamCopy#close}. */
+    public CompletableFuture<Boolean> delete(StreamCopy copy, boolean isDeleted) {
+        StreamStorage storage = copy.storage();
+        return storage.lane().lane().ask(() -> {
+            copy.close(isDeleted);
+            storage.delete();
+            storage.lane().streams().decrementAndGet();
+            return true;
+        });
+    }
+}

@@ -1,0 +1,210 @@
+package dev.natsbroker.broker.jetstream.group;
+
+import dev.natsbroker.broker.jetstream.journal.JournalFailedException;
+import dev.natsbroker.broker.jetstream.journal.JournalFigures;
+import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
+import dev.natsbroker.broker.jetstream.journal.SharedLog;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.peer.Pace;
+import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
+import dev.natsbroker.broker.jetstream.replica.Term;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The log of a group as its stores see it. On the leader it gathers their effects into {@linkplain Block blocks}: while one is on its way, the
+ * next one grows. A block ends only between two tasks of the lane, so that what belongs together is committed together. Owned by the lane.
+ */
+final class BlockLog implements SharedLog {
+
+    /** What the log notifies its group of. */
+    interface Listener {
+
+        /** Everything up to {@code position} is committed. */
+        void durable(long position);
+
+        /** A store has failed or is damaged. Called on any thread, perhaps in the middle of a change. */
+        void failed(Throwable cause);
+    }
+
+    private static final int BUFFER_BYTES = 4 << 10;
+    private static final int KEPT_BUFFER_BYTES_MAX = 2 << 20;
+    /** A block of this size does not wait for the one before it. */
+    private static final int FULL_BYTES = 256 << 10;
+
+    private static final int UNCONFIRMED_BLOCKS_MAX = 3;
+    private static final long UNCONFIRMED_BYTES_MAX = 8 << 20;
+    /** How long deliveries and acknowledgements that nobody waits for are gathered. */
+    private static final Duration UNAWAITED_DELAY = Duration.ofMillis(10);
+
+    private final Pace pace;
+    private final Executor lane;
+    private final Listener listener;
+    private final CommitTimes times;
+    private ByteBuffer gathered = emptyBlock(BUFFER_BYTES);
+    private @Nullable Term term;
+    private long position;
+    private long durable;
+    private boolean isDelaying;
+    private boolean isOverdue;
+    private volatile boolean isFull;
+    private volatile boolean hasFailed;
+    private volatile boolean toleratesDamage;
+
+    BlockLog(Pace pace, Executor lane, long position, CommitTimes times, Listener listener) {
+        this.pace = pace;
+        this.lane = lane;
+        this.position = position;
+        this.durable = position;
+        this.times = times;
+        this.listener = listener;
+    }
+
+    private static ByteBuffer emptyBlock(int capacity) {
+        return ByteBuffer.allocate(capacity).position(Block.HEADER_BYTES);
+    }
+
+    /** A follower has applied the committed entries up to here. */
+    void followed(long to) {
+        position = to;
+        confirmed(to);
+    }
+
+    /** Takes entries during a term; null ends that. */
+    void lead(@Nullable Term present) {
+        term = present;
+    }
+
+    /** Takes nothing more, and never proposes what was gathered. Thread-safe. */
+    void abandon() {
+        hasFailed = true;
+    }
+
+    void full(boolean lacksSpace) {
+        isFull = lacksSpace;
+    }
+
+    void tolerateDamage(boolean tolerates) {
+        toleratesDamage = tolerates;
+    }
+
+    @Override
+    public long append(long asset, byte type, byte[] bytes, int offset, int length) {
+        if (term == null || hasFailed) {
+            throw new JournalFailedException(
+                    "This server does not lead the stream", JetStreamError.CLUSTER_NOT_AVAILABLE.toException());
+        }
+        int size = Block.ENTRY_HEADER_BYTES + length;
+        if (gathered.remaining() < size) {
+            gathered = ByteBuffer.allocate(Math.max(gathered.position() + size, 2 * gathered.capacity()))
+                    .put(gathered.flip());
+        }
+        gathered.putInt(length).put(type).putLong(asset).put(bytes, offset, length);
+        position += size;
+        return position;
+    }
+
+    @Override
+    public void commit(boolean awaited) {
+        int bytes = gathered.position() - Block.HEADER_BYTES;
+        if (bytes == 0 || term == null) {
+            return;
+        }
+        if (bytes >= FULL_BYTES
+                ? term.unconfirmed() < UNCONFIRMED_BLOCKS_MAX
+                : (awaited || isOverdue) && term.unconfirmed() == 0) {
+            propose();
+        } else if (!awaited && !isDelaying) {
+            isDelaying = true;
+            pace.after(UNAWAITED_DELAY, lane, () -> {
+                isDelaying = false;
+                isOverdue = true;
+            });
+        }
+    }
+
+    /** Sends what was gathered on its way. */
+    void propose() {
+        int bytes = gathered.position() - Block.HEADER_BYTES;
+        if (bytes == 0 || term == null || hasFailed) {
+            return;
+        }
+        long end = position;
+        long begun = pace.nanoTime();
+        byte[] block = Arrays.copyOf(gathered.putLong(0, end - bytes).array(), gathered.position());
+        gathered = gathered.capacity() > KEPT_BUFFER_BYTES_MAX
+                ? emptyBlock(BUFFER_BYTES)
+                : gathered.position(Block.HEADER_BYTES);
+        isOverdue = false;
+        term.propose(block).thenRun(() -> {
+            times.add(pace.nanoTime() - begun);
+            confirmed(end);
+        });
+    }
+
+    private void confirmed(long to) {
+        durable = to;
+        listener.durable(to);
+    }
+
+    @Override
+    public long position() {
+        return position;
+    }
+
+    @Override
+    public long durablePosition() {
+        return durable;
+    }
+
+    @Override
+    public boolean isOverloaded() {
+        return position - durable > UNCONFIRMED_BYTES_MAX;
+    }
+
+    @Override
+    public boolean isFull() {
+        return isFull;
+    }
+
+    @Override
+    public boolean hasFailed() {
+        return hasFailed;
+    }
+
+    @Override
+    public void assetFailed(Throwable cause) {
+        abandon();
+        listener.failed(cause);
+    }
+
+    @Override
+    public void assetDamaged(String finding) {
+        if (!toleratesDamage) {
+            DamagedReplicaException damage = new DamagedReplicaException(finding);
+            assetFailed(damage);
+            throw damage;
+        }
+    }
+
+    /** {@inheritDoc} The group knows its stores from the log itself. */
+    @Override
+    public void register(JournaledAsset asset) {}
+
+    @Override
+    public void unregister(JournaledAsset asset) {}
+
+    @Override
+    public JournalFigures figures() {
+        return new JournalFigures(times.count(), times.totalNanos(), 0, position - durable, isOverloaded(), isFull);
+    }
+
+    @Override
+    public void close(Runnable whenClosed) {
+        abandon();
+        whenClosed.run();
+    }
+}

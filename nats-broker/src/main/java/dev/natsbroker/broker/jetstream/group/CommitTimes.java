@@ -1,0 +1,25 @@
+package dev.natsbroker.broker.jetstream.group;
+
+import java.util.concurrent.atomic.LongAdder;
+
+/** How long the blocks that this server has proposed took to be committed. Thread-safe. */
+public final class CommitTimes {
+
+    private final LongAdder count = new LongAdder();
+    private final LongAdder totalNanos = new LongAdder();
+
+    void add(long nanos) {
+        count.increment();
+        totalNanos.add(nanos);
+    }
+
+    /** The number of blocks. */
+    public long count() {
+        return count.sum();
+    }
+
+    /** The time of all of them. */
+    public long totalNanos() {
+        return totalNanos.sum();
+    }
+}

@@ -1,0 +1,93 @@
+package dev.natsbroker.broker.jetstream.group;
+
+import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
+import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.lane.Lane;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** What the leader of a group can do during one term. Thread-safe; after the term everything fails with 10008. */
+public final class GroupLead {
+
+    private final Lane lane;
+    private final GroupStores stores;
+    private final long term;
+    private final long fence;
+    private final List<StreamCopy> copies;
+    private volatile boolean hasEnded;
+
+    GroupLead(Lane lane, GroupStores stores, long term) {
+        this.lane = lane;
+        this.stores = stores;
+        this.term = term;
+        this.fence = stores.fence();
+        this.copies = new ArrayList<>(stores.copies());
+    }
+
+    /** The number of the term. */
+    public long term() {
+        return term;
+    }
+
+    /** The latest revision of the catalog that an earlier leader has acted on. */
+    public long fence() {
+        return fence;
+    }
+
+    /** The streams that the term has begun with; called once. */
+    public List<StreamCopy> takeCopies() {
+        List<StreamCopy> taken = List.copyOf(copies);
+        copies.clear();
+        return taken;
+    }
+
+    /** Runs {@code work} on the lane, as something that this revision of the catalog asks for. */
+    public <T> CompletableFuture<T> act(long revision, Supplier<CompletableFuture<T>> work) {
+        return lane.ask(() -> {
+                    if (hasEnded || stores.log().hasFailed()) {
+                        return Attempts.<T>unavailable();
+                    }
+                    if (revision > stores.fence()) {
+                        stores.fence(revision);
+                    }
+                    return work.get();
+                })
+                .thenCompose(result -> result);
+    }
+
+    /** Makes an empty store. */
+    public CompletableFuture<StreamCopy> create(long revision, long number, StreamDefinition definition) {
+        return act(revision, () -> stores.create(number, definition));
+    }
+
+    /** Ends a store; see {@link StreamCopy#close}. */
+    public CompletableFuture<Boolean> drop(long revision, long number, boolean isDeleted) {
+        return act(revision, () -> {
+            stores.drop(number, isDeleted);
+            return stores.committed();
+        });
+    }
+
+    /** Completes once a majority has confirmed that this server still leads. */
+    public CompletableFuture<Boolean> confirm() {
+        return act(0, () -> {
+            stores.fence(0);
+            return stores.committed();
+        });
+    }
+
+    /** Stops all streams; completes when everything that they have done is committed. */
+    public CompletableFuture<Boolean> rest() {
+        return act(0, () -> {
+            stores.copies().forEach(StreamCopy::stop);
+            return stores.committed();
+        });
+    }
+
+    void end() {
+        hasEnded = true;
+    }
+}

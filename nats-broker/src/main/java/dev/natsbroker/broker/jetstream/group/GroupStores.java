@@ -1,0 +1,298 @@
+package dev.natsbroker.broker.jetstream.group;
+
+import dev.natsbroker.broker.disk.SideBySide;
+import dev.natsbroker.broker.jetstream.engine.AttachedLog;
+import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
+import dev.natsbroker.broker.jetstream.engine.StreamHosting;
+import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.peer.Codec;
+import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
+import dev.natsbroker.broker.jetstream.replica.Manifest;
+import dev.natsbroker.broker.jetstream.replica.Replica;
+import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
+import dev.natsbroker.broker.jetstream.replica.ReplicaState;
+import dev.natsbroker.broker.jetstream.store.DedupeTable;
+import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
+import dev.natsbroker.broker.lane.Lane;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The stores of a group, from one load of a checkpoint until they are unloaded. Owned by the group's lane, except where noted. */
+final class GroupStores implements BlockLog.Listener {
+
+    /** What a manifest holds besides the folders. */
+    record Note(long position, long fence) {
+        static Note of(Manifest manifest) {
+            return manifest.note().length == 0
+                    ? new Note(0, 0)
+                    : Codec.decode(ByteBuffer.wrap(manifest.note()), Note.class);
+        }
+    }
+
+    private record Member(FileStreamStore store, StreamCopy copy) {}
+
+    private static final byte[] NOTHING = {};
+
+    private final ReplicaContext context;
+    private final Lane lane;
+    private final Replica replica;
+    private final BlockLog log;
+    private final AttachedLog attached;
+    private final StoreFolders folders;
+    private final Map<Long, Member> members = new ConcurrentHashMap<>();
+    /** Their files stay until a checkpoint has been written without them. */
+    private final List<FileStreamStore> dropped = new ArrayList<>();
+
+    private final Set<CompletableFuture<?>> creating = new HashSet<>();
+    private long fence;
+    /** A checkpoint that was cut short has left stores that hold the log up to here. */
+    private long highestStored;
+
+    private boolean isClosed;
+
+    GroupStores(
+            ReplicaContext context,
+            StreamHosting hosting,
+            Lane lane,
+            Replica replica,
+            Path directory,
+            Note note,
+            CommitTimes times) {
+        this.context = context;
+        this.lane = lane;
+        this.replica = replica;
+        this.fence = note.fence;
+        this.log = new BlockLog(context.pace(), lane, note.position, times, this);
+        this.attached = hosting.attach(lane, log);
+        this.folders = new StoreFolders(hosting.fileContext(log), directory);
+    }
+
+    CompletableFuture<Void> open(List<String> names, boolean toleratesDamage) {
+        log.tolerateDamage(toleratesDamage);
+        return context.write(
+                        lane,
+                        () -> folders.open(names, opened -> {
+                            if (toleratesDamage) {
+                                StoreFolders.readAll(opened.store());
+                            }
+                            lane.execute(() -> add(opened));
+                        }))
+                .thenRun(() -> log.tolerateDamage(false));
+    }
+
+    private StreamCopy add(StoreFolders.Opened opened) {
+        FileStreamStore store = opened.store();
+        StreamCopy copy = attached.copyOf(store, opened.definition());
+        members.put(store.assetId(), new Member(store, copy));
+        highestStored = Math.max(highestStored, store.highestPosition());
+        return copy;
+    }
+
+    BlockLog log() {
+        return log;
+    }
+
+    long fence() {
+        return fence;
+    }
+
+    /** Thread-safe. */
+    List<StreamCopy> copies() {
+        return members.values().stream().map(Member::copy).toList();
+    }
+
+    /** Thread-safe. */
+    @Nullable
+    StreamCopy copy(long number) {
+        Member member = members.get(number);
+        return member == null ? null : member.copy;
+    }
+
+    /** Applies committed blocks; the stores that they create are made first, off the lane. */
+    CompletableFuture<Void> apply(List<ByteBuffer> blocks) {
+        Map<Long, byte[]> created = new TreeMap<>();
+        for (ByteBuffer bytes : blocks) {
+            for (Block block = new Block(bytes); block.next(); ) {
+                if (block.type() == Block.CREATE) {
+                    created.put(block.asset(), block.copy());
+                }
+            }
+        }
+        CompletableFuture<Void> ready = created.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : context.read(lane, () -> folders.create(created)).thenAccept(made -> made.forEach(this::add));
+        return ready.thenRun(() -> blocks.forEach(bytes -> apply(new Block(bytes))));
+    }
+
+    private void apply(Block block) {
+        if (block.position() != log.position()) {
+            throw new DamagedReplicaException(
+                    "its files end at position " + log.position() + ", the log continues at " + block.position());
+        }
+        Member member = null;
+        while (block.next()) {
+            switch (block.type()) {
+                case Block.CREATE -> {}
+                case Block.DROP -> remove(block.asset(), false);
+                case Block.FENCE -> fence = block.asset();
+                default -> {
+                    member = member != null && member.store.assetId() == block.asset()
+                            ? member
+                            : members.get(block.asset());
+                    if (member != null) {
+                        member.store.replay(
+                                block.type(), block.array(), block.offset(), block.length(), block.position());
+                    }
+                }
+            }
+        }
+        log.followed(block.position());
+    }
+
+    /** Logs that the leader acts on this revision of the catalog. */
+    void fence(long revision) {
+        fence = Math.max(fence, revision);
+        log.append(fence, Block.FENCE, NOTHING, 0, 0);
+    }
+
+    /** Makes and logs an empty store. */
+    CompletableFuture<StreamCopy> create(long number, StreamDefinition definition) {
+        byte[] meta = definition.toBytes();
+        CompletableFuture<StreamCopy> made = context.read(lane, () -> folders.create(Map.of(number, meta)))
+                .thenApply(opened -> {
+                    log.append(number, Block.CREATE, meta, 0, meta.length);
+                    return add(opened.get(0));
+                });
+        creating.add(made);
+        return made.whenComplete((copy, failure) -> {
+            creating.remove(made);
+            if (failure != null && !log.hasFailed()) {
+                log.assetFailed(failure);
+            }
+        });
+    }
+
+    /** Ends a store and logs that. */
+    void drop(long number, boolean isDeleted) {
+        remove(number, isDeleted);
+        log.append(number, Block.DROP, NOTHING, 0, 0);
+    }
+
+    private void remove(long number, boolean isDeleted) {
+        Member member = members.remove(number);
+        if (member != null) {
+            member.copy.close(isDeleted);
+            dropped.add(member.store);
+            replica.requestCheckpoint();
+        }
+    }
+
+    /** Completes when all that was logged so far is committed. */
+    CompletableFuture<Boolean> committed() {
+        return attached.commits().future(log.position(), true);
+    }
+
+    /** Whether no stream runs, and the stores hold what is committed and nothing else. */
+    boolean isAtRest() {
+        return !log.hasFailed()
+                && log.position() == log.durablePosition()
+                && creating.isEmpty()
+                && members.values().stream().allMatch(member -> member.copy.entry() == null);
+    }
+
+    ReplicaState.@Nullable Capture capture() {
+        if (log.hasFailed()
+                || log.position() < highestStored
+                || members.values().stream().anyMatch(member -> member.copy.isInMidChange())) {
+            return null;
+        }
+        List<FileStreamStore> stores =
+                members.values().stream().map(Member::store).toList();
+        stores.forEach(FileStreamStore::logAll);
+        log.propose();
+        List<JournaledAsset.CheckpointWork> works = stores.stream()
+                .filter(FileStreamStore::isDirty)
+                .map(store -> store.checkpoint(log.position()))
+                .toList();
+        List<FileStreamStore> leftOut = List.copyOf(dropped);
+        Note note = new Note(log.position(), fence);
+        return new ReplicaState.Capture(
+                members.keySet().stream().map(String::valueOf).toList(),
+                () -> Codec.encode(note),
+                () -> SideBySide.run(
+                        context.background(),
+                        works.stream().<SideBySide.Work>map(work -> work::write).toList()),
+                () -> {
+                    works.forEach(JournaledAsset.CheckpointWork::done);
+                    leftOut.forEach(FileStreamStore::delete);
+                    dropped.subList(0, leftOut.size()).clear();
+                });
+    }
+
+    /** Does for the stores that no stream runs on what the stream would: they release memory and forget old message ids. */
+    void tidy(long epochNanos) {
+        for (Member member : members.values()) {
+            if (member.copy.entry() == null) {
+                member.store.tick();
+                forgetOldIds(member, epochNanos);
+            }
+        }
+    }
+
+    /** An id goes when both this server's clock and the leader's say so: either may be wrong. */
+    private static void forgetOldIds(Member member, long epochNanos) {
+        DedupeTable ids = member.store.ids();
+        if (ids.size() > 1) {
+            long before = Math.min(epochNanos, member.store.lastTimeNanos())
+                    - member.copy.definition().config().duplicateWindowNanos();
+            while (ids.size() > 0 && ids.firstDateNanos() < before) {
+                ids.removeFirst();
+            }
+        }
+    }
+
+    /** Stops all streams at once; whoever waits for a commit is asked to try again. */
+    void abandon() {
+        log.abandon();
+        attached.commits().fail(JetStreamError.CLUSTER_NOT_AVAILABLE.toError());
+        members.values().forEach(member -> member.copy.close(false));
+    }
+
+    CompletableFuture<Void> close() {
+        isClosed = true;
+        abandon();
+        attached.detach();
+        members.values().forEach(member -> lane.runSafely(member.store::close));
+        dropped.forEach(store -> lane.runSafely(store::close));
+        return CompletableFuture.allOf(creating.toArray(CompletableFuture[]::new))
+                .exceptionally(failure -> null);
+    }
+
+    @Override
+    public void durable(long position) {
+        attached.commits().durable(position);
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+        if (lane.isCurrent()) {
+            attached.commits().fail(JetStreamError.CLUSTER_NOT_AVAILABLE.toError());
+        }
+        lane.execute(() -> {
+            if (!isClosed) {
+                replica.fail(cause);
+            }
+        });
+    }
+}

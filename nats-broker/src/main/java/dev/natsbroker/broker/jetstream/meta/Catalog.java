@@ -1,0 +1,140 @@
+package dev.natsbroker.broker.jetstream.meta;
+
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.subject.SubjectSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which servers, groups and streams a cluster has, as far as this server knows. It holds only what is committed, and never goes back. Changed on
+ * the control lane; any thread may read.
+ */
+public final class Catalog {
+
+    private record Entry(StreamRecord stream, SubjectSet subjects) {}
+
+    private final Map<String, ServerRecord> servers = new ConcurrentSkipListMap<>();
+    private final Map<Long, GroupRecord> groups = new ConcurrentSkipListMap<>();
+    private final Map<String, Map<String, Entry>> accounts = new ConcurrentHashMap<>();
+    private volatile long revision;
+
+    /** The number of changes so far. */
+    public long revision() {
+        return revision;
+    }
+
+    /** The servers by their names, removed ones included. */
+    public Map<String, ServerRecord> servers() {
+        return Collections.unmodifiableMap(servers);
+    }
+
+    /** The names of the servers that belong to the cluster, or of those that were removed. */
+    public Set<String> serverNames(boolean removed) {
+        return servers.values().stream()
+                .filter(server -> server.removed() == removed)
+                .map(ServerRecord::name)
+                .collect(Collectors.toSet());
+    }
+
+    /** The groups by their ids. */
+    public Map<Long, GroupRecord> groups() {
+        return Collections.unmodifiableMap(groups);
+    }
+
+    /** The name of the cluster that a site lies in. */
+    public String clusterOf(Site site) {
+        ServerRecord first = servers.get(site.servers().get(0));
+        return first == null ? "" : first.profile().cluster();
+    }
+
+    /** A stream, or null. */
+    public @Nullable StreamRecord find(StreamKey key) {
+        Entry entry = entriesOf(key.account()).get(key.name());
+        return entry == null ? null : entry.stream;
+    }
+
+    /** A stream; fails if there is none. */
+    public StreamRecord require(StreamKey key) {
+        StreamRecord stream = find(key);
+        if (stream == null) {
+            throw JetStreamError.STREAM_NOT_FOUND.toException();
+        }
+        return stream;
+    }
+
+    /** All streams, in no order. */
+    public List<StreamRecord> streams() {
+        return accounts.values().stream()
+                .flatMap(entries -> entries.values().stream())
+                .map(Entry::stream)
+                .toList();
+    }
+
+    /** The streams of an account, in no order. */
+    public List<StreamRecord> streamsOf(String account) {
+        return entriesOf(account).values().stream().map(Entry::stream).toList();
+    }
+
+    /** Those of them that take any of these subjects. */
+    public List<StreamRecord> overlapping(String account, List<String> subjects) {
+        SubjectSet wanted = SubjectSet.of(subjects);
+        return entriesOf(account).values().stream()
+                .filter(entry -> entry.subjects.overlaps(wanted))
+                .map(Entry::stream)
+                .toList();
+    }
+
+    private Map<String, Entry> entriesOf(String account) {
+        return accounts.getOrDefault(account, Map.of());
+    }
+
+    void apply(CatalogChange change) {
+        change.servers().forEach(server -> servers.put(server.name(), server));
+        change.groups().forEach(group -> groups.put(group.id(), group));
+        change.removedGroups().forEach(groups::remove);
+        for (StreamRecord stream : change.streams()) {
+            accounts.computeIfAbsent(stream.account(), account -> new ConcurrentHashMap<>())
+                    .put(
+                            stream.config().name(),
+                            new Entry(stream, SubjectSet.of(stream.config().subjects())));
+        }
+        for (StreamKey key : change.removedStreams()) {
+            accounts.computeIfPresent(key.account(), (account, entries) -> {
+                entries.remove(key.name());
+                return entries.isEmpty() ? null : entries;
+            });
+        }
+        revision = change.revision();
+    }
+
+    /** The step from nothing to this. */
+    CatalogChange snapshot() {
+        return new CatalogChange(
+                revision, List.copyOf(servers.values()), List.copyOf(groups.values()), streams(), List.of(), List.of());
+    }
+
+    /** The step from this to a later snapshot. */
+    CatalogChange stepTo(CatalogChange snapshot) {
+        Set<StreamKey> staying =
+                snapshot.streams().stream().map(StreamRecord::key).collect(Collectors.toSet());
+        return new CatalogChange(
+                snapshot.revision(),
+                snapshot.servers(),
+                snapshot.groups(),
+                snapshot.streams(),
+                groups.values().stream()
+                        .filter(group -> !snapshot.groups().contains(group))
+                        .map(GroupRecord::id)
+                        .toList(),
+                streams().stream()
+                        .map(StreamRecord::key)
+                        .filter(key -> !staying.contains(key))
+                        .toList());
+    }
+}

@@ -1,0 +1,33 @@
+package dev.natsbroker.broker.jetstream.meta;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * One step of the catalog, as the meta group logs it; its checkpoint is the step from nothing to everything. Filled by who decides it.
+ *
+ * @param revision the catalog's after this step
+ * @param servers new and changed servers
+ * @param groups new groups
+ * @param streams new and changed streams
+ * @param removedGroups the ids of groups that end
+ * @param removedStreams streams that are deleted
+ */
+public record CatalogChange(
+        long revision,
+        List<ServerRecord> servers,
+        List<GroupRecord> groups,
+        List<StreamRecord> streams,
+        List<Long> removedGroups,
+        List<StreamKey> removedStreams) {
+
+    static CatalogChange empty(long revision) {
+        return new CatalogChange(
+                revision,
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>());
+    }
+}

@@ -1,0 +1,20 @@
+package dev.natsbroker.broker.jetstream.meta;
+
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import java.time.Instant;
+
+/**
+ * A stream on its way to other servers. These copy its messages while it runs; then it is frozen, they copy the rest, and it continues there.
+ *
+ * @param target where it goes
+ * @param frozenAt the revision of the catalog that has frozen it; 0 while it runs
+ * @param since when the move began
+ * @param origin the configuration before the move, whose replicas and placement hold again if it is cancelled
+ */
+public record Move(Site target, long frozenAt, Instant since, StreamConfig origin) {
+
+    /** The same move, frozen by a revision; 0 lets the stream run again. */
+    Move freeze(long revision) {
+        return new Move(target, revision, since, origin);
+    }
+}

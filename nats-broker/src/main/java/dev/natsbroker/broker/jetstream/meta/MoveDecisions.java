@@ -1,0 +1,121 @@
+package dev.natsbroker.broker.jetstream.meta;
+
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.Placement;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Begins, advances and cancels moves of streams. Used by the meta leader, on the control lane; see {@link MetaGroup#decide}. */
+public final class MoveDecisions {
+
+    /**
+     * A move as somebody has seen it. A request about it is refused if the move is not in that state any more.
+     *
+     * @param key the stream
+     * @param copy the number of the copy that it goes to
+     * @param frozenAt see {@link Move#frozenAt}
+     */
+    public record Stage(StreamKey key, long copy, long frozenAt) {
+
+        /** The present stage of a stream's move; null if there is none. */
+        public static @Nullable Stage of(@Nullable StreamRecord stream) {
+            Move move = stream == null ? null : stream.move();
+            return stream == null || move == null
+                    ? null
+                    : new Stage(stream.key(), move.target().copy(), move.frozenAt());
+        }
+    }
+
+    private final MetaContext meta;
+    private final Catalog catalog;
+
+    /** Decisions about the streams of this catalog. */
+    public MoveDecisions(MetaContext meta) {
+        this.meta = meta;
+        this.catalog = meta.catalog();
+    }
+
+    /**
+     * Moves a stream to servers that fit its configuration, unless it is on such.
+     *
+     * @param avoid servers that it has to leave
+     * @param demands what the new servers must have besides the stream's own placement, or null
+     */
+    public CompletableFuture<Long> begin(StreamKey key, Set<String> avoid, @Nullable Placement demands) {
+        return meta.group().decide(change -> {
+            StreamRecord stream = catalog.require(key);
+            Placer placer =
+                    meta.placer(stream, demands == null ? stream.config() : demanding(stream.config(), demands), avoid);
+            change.streams()
+                    .add(
+                            placer.fits(stream.site().servers())
+                                    ? stream.moving(null)
+                                    : meta.moving(stream, placer, change));
+        });
+    }
+
+    private static StreamConfig demanding(StreamConfig config, Placement demands) {
+        Placement own = Objects.requireNonNullElse(config.placement(), demands);
+        List<String> tags = new ArrayList<>(own.tags());
+        tags.addAll(demands.tags());
+        return config.toBuilder()
+                .placement(new Placement(own.cluster(), tags, ""))
+                .build();
+    }
+
+    /** The target has all that it can have at this stage: a running stream is frozen, a frozen one continues at the target. */
+    public CompletableFuture<Long> advance(Stage stage) {
+        return meta.group().decide(change -> {
+            StreamRecord stream = requireAt(stage);
+            Move move = moveOf(stream);
+            change.streams()
+                    .add(
+                            move.frozenAt() == 0
+                                    ? stream.moving(move.freeze(change.revision()))
+                                    : new StreamRecord(
+                                            stream.account(), stream.created(), stream.config(), move.target(), null));
+        });
+    }
+
+    /** Lets a frozen stream run again where it is; the move continues. */
+    CompletableFuture<Long> thaw(Stage stage) {
+        return meta.group().decide(change -> {
+            StreamRecord stream = requireAt(stage);
+            change.streams().add(stream.moving(moveOf(stream).freeze(0)));
+        });
+    }
+
+    /** Leaves a stream where it is, with the replicas and the placement that it had. */
+    public CompletableFuture<Long> cancel(StreamKey key) {
+        return meta.group().decide(change -> {
+            StreamRecord stream = catalog.require(key);
+            StreamConfig origin = moveOf(stream).origin();
+            StreamConfig config = stream.config().toBuilder()
+                    .numReplicas(origin.numReplicas())
+                    .placement(origin.placement())
+                    .build();
+            change.streams().add(stream.moving(null).with(config));
+        });
+    }
+
+    private StreamRecord requireAt(Stage stage) {
+        StreamRecord stream = catalog.require(stage.key);
+        if (!stage.equals(Stage.of(stream))) {
+            throw JetStreamError.STREAM_RECONFIGURE_NOT_IN_PROGRESS.toException();
+        }
+        return stream;
+    }
+
+    private static Move moveOf(StreamRecord stream) {
+        Move move = stream.move();
+        if (move == null) {
+            throw JetStreamError.STREAM_RECONFIGURE_NOT_IN_PROGRESS.toException();
+        }
+        return move;
+    }
+}

@@ -1,0 +1,12 @@
+package dev.natsbroker.broker.jetstream.meta;
+
+import dev.natsbroker.broker.jetstream.peer.ServerProfile;
+
+/**
+ * A server in the catalog.
+ *
+ * @param name its name
+ * @param profile what it has said of itself last
+ * @param removed whether an operator has removed it; it can come back with an empty store
+ */
+public record ServerRecord(String name, ServerProfile profile, boolean removed) {}

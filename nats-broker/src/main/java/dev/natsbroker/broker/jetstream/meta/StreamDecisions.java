@@ -1,0 +1,113 @@
+package dev.natsbroker.broker.jetstream.meta;
+
+import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
+import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Creates, changes and deletes streams in the catalog. Used by the meta leader, on the control lane; see {@link MetaGroup#decide}. */
+public final class StreamDecisions {
+
+    /**
+     * A stream that a server had before the cluster knew of it.
+     *
+     * @param server the name of that server
+     * @param account the name of its account
+     * @param created when it was created
+     * @param config its configuration
+     */
+    public record Foundling(String server, String account, Instant created, StreamConfig config) {}
+
+    private final MetaContext meta;
+    private final Catalog catalog;
+
+    /** Decisions about the streams of this catalog. */
+    public StreamDecisions(MetaContext meta) {
+        this.meta = meta;
+        this.catalog = meta.catalog();
+    }
+
+    /** Creates a stream, in {@code cluster} if it can be placed there, or finds the same one. */
+    public CompletableFuture<Long> create(JetStreamAccount account, StreamConfigRequest request, String cluster) {
+        return meta.group().decide(change -> {
+            Admission admission = new Admission(catalog, account);
+            StreamConfig config = admission.forCreate(request.config(), request.pedantic());
+            StreamConfig existing = admission.find(config.name());
+            if (existing == null) {
+                admission.requirePlace(config);
+                Site site = meta.placer(account.name(), config, new Wish(cluster, List.of(), Set.of()))
+                        .place(change);
+                change.streams()
+                        .add(new StreamRecord(account.name(), meta.clock().now(), config, site, null));
+            } else if (!StreamConfigRules.isSame(config, existing)) {
+                throw JetStreamError.STREAM_NAME_EXIST.toException();
+            }
+        });
+    }
+
+    /** Changes a stream; it moves if its servers do not fit any more. */
+    public CompletableFuture<Long> update(JetStreamAccount account, StreamConfigRequest request, String name) {
+        return meta.group().decide(change -> {
+            Admission admission = new Admission(catalog, account);
+            StreamConfig config = admission.forUpdate(request, name);
+            admission.requirePlace(config);
+            change.streams()
+                    .add(placedFor(catalog.require(new StreamKey(account.name(), name)), config, change)
+                            .with(config));
+        });
+    }
+
+    private StreamRecord placedFor(StreamRecord stream, StreamConfig config, CatalogChange change) {
+        boolean scales = config.numReplicas() != stream.config().numReplicas();
+        boolean moves = config.placement() != null
+                && !config.placement().equals(stream.config().placement());
+        if (scales && moves) {
+            throw JetStreamError.STREAM_MOVE_AND_SCALE.toException();
+        }
+        if (moves && stream.move() != null) {
+            throw JetStreamError.STREAM_MOVE_IN_PROGRESS.toException();
+        }
+        Placer placer = meta.placer(stream, config, Set.of());
+        if (scales || moves) {
+            return placer.fits(stream.site().servers()) ? stream.moving(null) : meta.moving(stream, placer, change);
+        }
+        if (config.maxBytes() > stream.config().maxBytes()
+                && !placer.hasSpace(stream.site().servers())) {
+            throw Admission.noSpaceFor(config);
+        }
+        return stream;
+    }
+
+    /** Deletes a stream. */
+    public CompletableFuture<Long> delete(StreamKey key) {
+        return meta.group()
+                .decide(change ->
+                        change.removedStreams().add(catalog.require(key).key()));
+    }
+
+    /** Deletes all streams of an account. */
+    public CompletableFuture<Long> deleteAll(String account) {
+        return meta.group()
+                .decide(change -> catalog.streamsOf(account)
+                        .forEach(stream -> change.removedStreams().add(stream.key())));
+    }
+
+    /** Takes a stream into the catalog where it is, unless another one has its name or its subjects. */
+    public CompletableFuture<Long> adopt(Foundling found) {
+        return meta.group().decide(change -> {
+            if (catalog.find(new StreamKey(found.account, found.config.name())) != null) {
+                throw JetStreamError.STREAM_NAME_EXIST_RESTORE_FAILED.toException();
+            }
+            if (!catalog.overlapping(found.account, found.config.subjects()).isEmpty()) {
+                throw JetStreamError.STREAM_SUBJECT_OVERLAP.toException();
+            }
+            Site site = new Site(change.revision(), Site.NO_GROUP, List.of(found.server));
+            change.streams().add(new StreamRecord(found.account, found.created, found.config, site, null));
+        });
+    }
+}

@@ -1,0 +1,15 @@
+package dev.natsbroker.broker.jetstream.meta;
+
+/**
+ * Names a stream in the whole cluster.
+ *
+ * @param account the name of its account
+ * @param name its own name
+ */
+public record StreamKey(String account, String name) {
+
+    @Override
+    public String toString() {
+        return "'" + account + " > " + name + "'";
+    }
+}

@@ -1,0 +1,46 @@
+package dev.natsbroker.broker.jetstream.meta;
+
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A stream in the catalog. Its consumers are not there: they live in its store.
+ *
+ * @param account the name of its account
+ * @param created when it was created
+ * @param config its configuration
+ * @param site where it is stored
+ * @param move where it goes, or null
+ */
+public record StreamRecord(
+        String account,
+        Instant created,
+        StreamConfig config,
+        Site site,
+        @Nullable Move move) {
+
+    /** Its name in the cluster. */
+    public StreamKey key() {
+        return new StreamKey(account, config.name());
+    }
+
+    /** The revision that has frozen it for the end of its move; 0 if it may run. */
+    public long frozenAt() {
+        return move == null ? 0 : move.frozenAt();
+    }
+
+    /** Where it is, and where it goes. */
+    public List<Site> sites() {
+        return move == null ? List.of(site) : List.of(site, move.target());
+    }
+
+    StreamRecord with(StreamConfig changed) {
+        return new StreamRecord(account, created, changed, site, move);
+    }
+
+    StreamRecord moving(@Nullable Move changed) {
+        return new StreamRecord(account, created, config, site, changed);
+    }
+}

@@ -1,0 +1,69 @@
+package dev.natsbroker.broker.jetstream.meta;
+
+import dev.natsbroker.broker.config.JetStreamAccountOptions;
+import dev.natsbroker.broker.jetstream.model.StorageType;
+import dev.natsbroker.broker.jetstream.peer.Usage;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The streams of an account that share limits: all of them, or those with one number of replicas if the account has tiers.
+ *
+ * @param limits what they may use
+ * @param replicas their number of replicas; 0 for all streams, each of whose replicas counts
+ */
+public record Tier(JetStreamAccountOptions limits, int replicas) {
+
+    /** The tier of streams with so many replicas; null if the account may have none. */
+    public static @Nullable Tier of(JetStreamAccountOptions account, int replicas) {
+        if (account.tiers().isEmpty()) {
+            return new Tier(account, 0);
+        }
+        JetStreamAccountOptions limits = account.tiers().get("R" + replicas);
+        return limits == null ? null : new Tier(limits, replicas);
+    }
+
+    /** How often a byte of a stream with so many replicas counts; 0 if the stream belongs to another tier. */
+    public int weightOf(int ofStream) {
+        if (replicas == 0) {
+            return ofStream;
+        }
+        return replicas == ofStream ? 1 : 0;
+    }
+
+    /** The limit in bytes, negative for none. */
+    public long bytesMax(boolean memory) {
+        return memory ? limits.maxMemoryBytes() : limits.maxFileBytes();
+    }
+
+    /** What the streams of this tier hold. */
+    public long used(List<Usage> usage, boolean memory) {
+        return usage.stream()
+                .mapToLong(each -> weightOf(each.replicas()) * (memory ? each.memoryBytes() : each.fileBytes()))
+                .sum();
+    }
+
+    /** How many consumers they have. */
+    public int consumers(List<Usage> usage) {
+        return usage.stream()
+                .filter(each -> weightOf(each.replicas()) > 0)
+                .mapToInt(Usage::consumers)
+                .sum();
+    }
+
+    /** What they reserve. */
+    public long reserved(List<StreamRecord> streams, boolean memory) {
+        return streams.stream()
+                .map(StreamRecord::config)
+                .filter(config -> (config.storage() == StorageType.MEMORY) == memory)
+                .mapToLong(config -> weightOf(config.numReplicas()) * Math.max(0, config.maxBytes()))
+                .sum();
+    }
+
+    /** How many they are. */
+    public long count(List<StreamRecord> streams) {
+        return streams.stream()
+                .filter(stream -> weightOf(stream.config().numReplicas()) > 0)
+                .count();
+    }
+}

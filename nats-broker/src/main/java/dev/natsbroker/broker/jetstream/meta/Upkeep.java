@@ -1,0 +1,138 @@
+package dev.natsbroker.broker.jetstream.meta;
+
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.peer.Charter;
+import dev.natsbroker.broker.jetstream.peer.Pace;
+import dev.natsbroker.broker.jetstream.peer.ServerProfile;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * What the meta leader sees to without being asked: it enters servers, moves streams that lack replicas, thaws streams whose move is stuck, and
+ * ends groups that nobody uses. Owned by the control lane.
+ */
+public final class Upkeep {
+
+    private static final Duration FROZEN_MAX = Duration.ofSeconds(10);
+    private static final Duration UNUSED_MAX = Duration.ofMinutes(5);
+    private static final int MOVES_AT_ONCE = 32;
+
+    private final MetaContext meta;
+    private final MoveDecisions moves;
+    private final Charter charter;
+    private final Pace pace;
+    private final Map<MoveDecisions.Stage, Long> frozenSince = new HashMap<>();
+    private final Map<Long, Long> unusedSince = new HashMap<>();
+    private CompletableFuture<?> entering = CompletableFuture.completedFuture(null);
+    private CompletableFuture<?> lastMove = CompletableFuture.completedFuture(null);
+    private int turn;
+
+    /** The upkeep of the cluster with this charter. */
+    public Upkeep(MetaContext meta, Charter charter, Pace pace) {
+        this.meta = meta;
+        this.moves = new MoveDecisions(meta);
+        this.charter = charter;
+        this.pace = pace;
+    }
+
+    /** Enters the servers that are new, or have changed. */
+    public void enterServers() {
+        if (meta.group().isLeader() && entering.isDone() && !newServers().isEmpty()) {
+            entering = meta.group().decide(change -> change.servers().addAll(newServers()));
+        }
+    }
+
+    private List<ServerRecord> newServers() {
+        List<ServerRecord> found = new ArrayList<>();
+        meta.roster().online().forEach((name, heartbeat) -> {
+            ServerRecord known = meta.catalog().servers().get(name);
+            ServerProfile profile = heartbeat.profile();
+            boolean isNew = known == null
+                    || (known.removed()
+                            ? !known.profile().store().equals(profile.store())
+                            : !known.profile().equals(profile));
+            if (isNew && (heartbeat.charter() == null || charter.equals(heartbeat.charter()))) {
+                found.add(new ServerRecord(name, profile, false));
+            }
+        });
+        return found;
+    }
+
+    /** Removes a server; its streams move to others as soon as there are enough of them. */
+    public CompletableFuture<Long> remove(ServerRecord server) {
+        return meta.group().decide(change -> {
+            if (meta.catalog().serverNames(false).equals(Set.of(server.name()))) {
+                throw JetStreamError.RAFT_GENERAL.toException("the last server of a cluster cannot be removed");
+            }
+            change.servers().add(new ServerRecord(server.name(), server.profile(), true));
+        });
+    }
+
+    /** Looks at all streams and groups; called about once a second. */
+    public void review() {
+        if (meta.group().isLeader()) {
+            List<StreamRecord> streams = meta.catalog().streams();
+            moveMisplaced(streams);
+            thawStuck(streams);
+            endUnusedGroups();
+        }
+    }
+
+    /** In turns: those for which there are no servers must not keep the others waiting. */
+    private void moveMisplaced(List<StreamRecord> streams) {
+        Set<String> removed = meta.catalog().serverNames(true);
+        List<StreamRecord> misplaced =
+                streams.stream().filter(stream -> isMisplaced(stream, removed)).toList();
+        int count = lastMove.isDone() ? Math.min(MOVES_AT_ONCE, misplaced.size()) : 0;
+        for (int i = 0; i < count; i++) {
+            lastMove = moves.begin(
+                    misplaced.get(Math.floorMod(turn++, misplaced.size())).key(), Set.of(), null);
+        }
+    }
+
+    private static boolean isMisplaced(StreamRecord stream, Set<String> removed) {
+        Move move = stream.move();
+        List<String> servers = (move == null ? stream.site() : move.target()).servers();
+        return servers.size() != stream.config().numReplicas() || !Collections.disjoint(servers, removed);
+    }
+
+    private void thawStuck(List<StreamRecord> streams) {
+        Set<MoveDecisions.Stage> frozen = streams.stream()
+                .filter(stream -> stream.frozenAt() != 0)
+                .map(stream -> Objects.requireNonNull(MoveDecisions.Stage.of(stream)))
+                .collect(Collectors.toSet());
+        overdue(frozenSince, frozen, FROZEN_MAX).forEach(moves::thaw);
+    }
+
+    private void endUnusedGroups() {
+        List<Long> overdue = overdue(unusedSince, unusedGroups(), UNUSED_MAX);
+        if (!overdue.isEmpty()) {
+            meta.group()
+                    .decide(change ->
+                            overdue.stream().filter(unusedGroups()::contains).forEach(change.removedGroups()::add));
+        }
+    }
+
+    private Set<Long> unusedGroups() {
+        Set<Long> unused = new HashSet<>(meta.catalog().groups().keySet());
+        meta.catalog().streams().forEach(stream -> stream.sites().forEach(site -> unused.remove(site.group())));
+        return unused;
+    }
+
+    /** Those of {@code present} that every review has found for at least {@code limit}. */
+    private <T> List<T> overdue(Map<T, Long> since, Set<T> present, Duration limit) {
+        since.keySet().retainAll(present);
+        return present.stream()
+                .filter(each -> pace.hasPassed(limit, since.computeIfAbsent(each, first -> pace.nanoTime())))
+                .toList();
+    }
+}

@@ -1,0 +1,34 @@
+package dev.natsbroker.broker.jetstream.model;
+
+import dev.natsbroker.broker.json.JsonFields;
+import dev.natsbroker.broker.json.JsonType;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Where a stream is moving. Immutable.
+ *
+ * @param created when the move began
+ * @param name the name of the cluster
+ * @param servers the names of the servers that will hold it
+ * @param originReplicas how many replicas it had before
+ */
+public record DesiredCluster(Instant created, String name, List<String> servers, int originReplicas) {
+
+    private static final JsonType<String> SERVER = JsonType.object(JsonFields.<String, Void>of("server.PeerInfo")
+            .field("name", JsonType.TEXT, server -> server)
+            .field("peer", JsonType.TEXT, ShortHash::of)
+            .build());
+
+    private static final JsonType<Integer> ORIGIN = JsonType.object(JsonFields.<Integer, Void>of("server.DesiredOrigin")
+            .field("replicas", JsonType.SMALL_INT, replicas -> replicas)
+            .build());
+
+    static final JsonType<DesiredCluster> JSON =
+            JsonType.object(JsonFields.<DesiredCluster, Void>of("server.DesiredClusterInfo")
+                    .field("created", JsonType.TIME, DesiredCluster::created)
+                    .optional("name", JsonType.TEXT, DesiredCluster::name)
+                    .optional("replicas", JsonType.listOf(SERVER, "*server.PeerInfo"), DesiredCluster::servers)
+                    .field("origin", ORIGIN, DesiredCluster::originReplicas)
+                    .build());
+}

@@ -1,0 +1,45 @@
+package dev.natsbroker.broker.jetstream.move;
+
+import dev.natsbroker.broker.jetstream.store.StreamStore;
+import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import java.util.stream.LongStream;
+
+/**
+ * Sequences that have left a store, which its copy may still have. Written and applied on the lanes of the stores.
+ *
+ * @param first everything before this sequence has left
+ * @param bounds the first and the last sequence of each later gap
+ * @param next where the next page begins; 0 if this is the last one
+ */
+public record GapPage(long first, long[] bounds, long next) {
+
+    private static final int GAPS_MAX = 8 << 10;
+    private static final int REMOVALS_MAX = 8 << 10;
+    private static final byte[] EVERYTHING = {'>'};
+
+    /** The page that begins at a sequence. */
+    public static GapPage read(StreamStore store, long from) {
+        LongStream.Builder bounds = LongStream.builder();
+        long next =
+                store.deleted(from, GAPS_MAX, (start, end) -> bounds.add(start).add(end));
+        return new GapPage(store.firstSequence(), bounds.build().toArray(), next);
+    }
+
+    /** Removes the messages, or some of them if they are many; returns where to continue, 0 at the end. */
+    public long apply(StreamStore store) {
+        store.purge(EVERYTHING, Math.min(first, store.lastSequence() + 1), 0);
+        int removed = 0;
+        for (int i = 0; i < bounds.length; i += 2) {
+            long sequence = store.nextMatching(SubjectFilter.ALL, bounds[i]);
+            for (;
+                    sequence != 0 && sequence <= bounds[i + 1];
+                    sequence = store.nextMatching(SubjectFilter.ALL, sequence + 1)) {
+                if (removed++ == REMOVALS_MAX) {
+                    return sequence;
+                }
+                store.remove(sequence, false);
+            }
+        }
+        return next;
+    }
+}

@@ -1,0 +1,49 @@
+package dev.natsbroker.broker.jetstream.move;
+
+import dev.natsbroker.broker.jetstream.engine.ConsumerDefinition;
+import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.store.ConsumerState;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What a stream that has stopped holds besides its messages. Written and applied on the lanes of the stores.
+ *
+ * @param note what it has noted of its clock
+ * @param consumers its consumers
+ */
+public record LastPage(byte[] note, List<Kept> consumers) {
+
+    /**
+     * A consumer.
+     *
+     * @param definition what it is
+     * @param state how far it has come
+     */
+    public record Kept(byte[] definition, byte[] state) {}
+
+    /** The page of a stream. */
+    public static LastPage read(StreamCopy copy) {
+        return new LastPage(
+                copy.store().note(),
+                copy.consumers().stream()
+                        .map(kept -> new Kept(
+                                kept.definition().toBytes(), kept.state().snapshot()))
+                        .toList());
+    }
+
+    /** Puts it in the place of what the copy has. */
+    public void apply(StreamCopy copy) {
+        Map<ConsumerDefinition, ConsumerState> states = new LinkedHashMap<>();
+        for (Kept kept : consumers) {
+            ConsumerState state = new ConsumerState();
+            state.restore(kept.state);
+            states.put(ConsumerDefinition.fromBytes(kept.definition), state);
+        }
+        copy.replaceConsumers(states);
+        if (note.length > 0) {
+            copy.store().note(note);
+        }
+    }
+}

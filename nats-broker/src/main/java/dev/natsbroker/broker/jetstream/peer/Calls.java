@@ -1,0 +1,157 @@
+package dev.natsbroker.broker.jetstream.peer;
+
+import dev.natsbroker.broker.jetstream.model.ApiError;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.replication.PeerNetwork;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/**
+ * Questions to the servers of a cluster, this one included, and their answers. Thread-safe.
+ *
+ * <pre>
+ *   | kind u8 | number u64 | name length u8 | name | body |      only a question has a name
+ * </pre>
+ */
+public final class Calls implements AutoCloseable {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final byte QUESTION = 1;
+    private static final byte ANSWER = 2;
+    private static final byte REFUSAL = 3;
+    private static final int HEADER_BYTES = 10;
+
+    private record Refusal(int code, int errCode, String description) {}
+
+    private final String self;
+    private final String topic;
+    private final PeerNetwork network;
+    private final Pace pace;
+    private final AtomicLong numbers;
+    private final Map<Long, CompletableFuture<ByteBuffer>> unanswered = new ConcurrentHashMap<>();
+    private final Map<String, Function<ByteBuffer, CompletableFuture<byte[]>>> handlers = new ConcurrentHashMap<>();
+    private final Runnable listening;
+
+    /** @param firstNumber random, so that a late answer to an earlier run of this server matches no question */
+    public Calls(String self, String clusterId, PeerNetwork network, Pace pace, long firstNumber) {
+        this.self = self;
+        this.topic = "calls-" + clusterId;
+        this.network = network;
+        this.pace = pace;
+        this.numbers = new AtomicLong(firstNumber);
+        this.listening = network.listen(topic, this::receive);
+    }
+
+    /** Has {@code handler} answer a question, on {@code owner}. */
+    public <Q, A> void answer(Call<Q, A> call, Executor owner, Function<Q, CompletableFuture<A>> handler) {
+        handlers.put(
+                call.name(),
+                body -> CompletableFuture.completedFuture(body)
+                        .thenComposeAsync(bytes -> handler.apply(Codec.decode(bytes, call.question())), owner)
+                        .thenApply(Codec::encode));
+    }
+
+    /** Answers a question no more. */
+    public void forget(Call<?, ?> call) {
+        handlers.remove(call.name());
+    }
+
+    /**
+     * Asks a server.
+     *
+     * @return completes on {@code owner}; fails with the {@link JetStreamException} of the other server, or with 10008 if that does not answer
+     */
+    public <Q, A> CompletableFuture<A> ask(String server, Call<Q, A> call, Q question, Executor owner) {
+        long number = numbers.incrementAndGet();
+        CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
+        unanswered.put(number, answer);
+        pace.after(PATIENCE, owner, () -> refuse(number, JetStreamError.CLUSTER_NOT_AVAILABLE.toError()));
+        send(server, QUESTION, number, call.name(), Codec.encode(question));
+        return answer.whenCompleteAsync((body, failure) -> {}, owner)
+                .thenApply(body -> Codec.decode(body, call.answer()));
+    }
+
+    private void send(String server, byte kind, long number, String name, byte[] body) {
+        byte[] message = ByteBuffer.allocate(HEADER_BYTES + name.length() + body.length)
+                .put(kind)
+                .putLong(number)
+                .put((byte) name.length())
+                .put(name.getBytes(StandardCharsets.US_ASCII))
+                .put(body)
+                .array();
+        if (server.equals(self)) {
+            receive(self, message);
+        } else {
+            network.send(server, topic, message);
+        }
+    }
+
+    private void receive(String from, byte[] message) {
+        if (message.length < HEADER_BYTES
+                || Byte.toUnsignedInt(message[HEADER_BYTES - 1]) > message.length - HEADER_BYTES) {
+            return;
+        }
+        ByteBuffer bytes = ByteBuffer.wrap(message);
+        byte kind = bytes.get();
+        long number = bytes.getLong();
+        byte[] name = new byte[Byte.toUnsignedInt(bytes.get())];
+        bytes.get(name);
+        switch (kind) {
+            case QUESTION -> handle(from, number, new String(name, StandardCharsets.US_ASCII), bytes);
+            case ANSWER -> take(number).complete(bytes);
+            case REFUSAL -> refuse(number, errorIn(bytes));
+            default -> {} // of a later version
+        }
+    }
+
+    private void handle(String from, long number, String name, ByteBuffer body) {
+        handlers.getOrDefault(name, unknown -> Attempts.unavailable())
+                .apply(body)
+                .whenComplete((answer, failure) -> {
+                    if (failure == null) {
+                        send(from, ANSWER, number, "", answer);
+                    } else {
+                        send(from, REFUSAL, number, "", Codec.encode(refusalOf(Attempts.causeOf(failure))));
+                    }
+                });
+    }
+
+    private static Refusal refusalOf(Throwable cause) {
+        ApiError error = cause instanceof JetStreamException refusal
+                ? refusal.error()
+                : JetStreamError.RAFT_GENERAL.with(cause.toString());
+        return new Refusal(error.code(), error.errCode(), error.description());
+    }
+
+    private static ApiError errorIn(ByteBuffer body) {
+        try {
+            Refusal refusal = Codec.decode(body, Refusal.class);
+            return new ApiError(refusal.code, refusal.errCode, refusal.description);
+        } catch (RuntimeException e) {
+            return JetStreamError.RAFT_GENERAL.with("the answer of another server cannot be read");
+        }
+    }
+
+    private void refuse(long number, ApiError error) {
+        take(number).completeExceptionally(error.toException());
+    }
+
+    /** Nobody waits for an answer that comes late. */
+    private CompletableFuture<ByteBuffer> take(long number) {
+        return Objects.requireNonNullElseGet(unanswered.remove(number), CompletableFuture::new);
+    }
+
+    @Override
+    public void close() {
+        listening.run();
+    }
+}

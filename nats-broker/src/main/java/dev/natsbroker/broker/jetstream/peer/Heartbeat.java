@@ -1,0 +1,41 @@
+package dev.natsbroker.broker.jetstream.peer;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a JetStream server tells all others, again and again.
+ *
+ * @param profile what kind of server it is
+ * @param charter the cluster that it belongs to; null until it has found one
+ * @param backs without a cluster: the server that it wants to found one
+ * @param leads the groups whose streams it serves, with their terms
+ * @param usage what the streams that it leads hold; null if that has not changed
+ * @param presence whether it stays
+ */
+public record Heartbeat(
+        ServerProfile profile,
+        @Nullable Charter charter,
+        String backs,
+        Map<Long, Long> leads,
+        @Nullable List<Usage> usage,
+        Presence presence) {
+
+    /** Whether a server stays. */
+    public enum Presence {
+        STAYING,
+        /** In lame duck mode, or about to stop: it is given nothing to lead. */
+        LEAVING,
+        GONE
+    }
+
+    /** Refuses one that is not complete. */
+    public Heartbeat {
+        Objects.requireNonNull(profile);
+        Objects.requireNonNull(backs);
+        Objects.requireNonNull(presence);
+        leads = Map.copyOf(leads);
+    }
+}

@@ -1,0 +1,82 @@
+package dev.natsbroker.broker.jetstream.peer;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The JetStream servers that this one hears, itself included. Changed on the control lane; any thread may read. */
+public final class Roster {
+
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
+
+    private record Heard(Heartbeat heartbeat, List<Usage> usage, long atNanos) {}
+
+    private final Pace pace;
+    private final Map<String, Heard> servers = new ConcurrentHashMap<>();
+
+    /** One that has heard nobody. */
+    public Roster(Pace pace) {
+        this.pace = pace;
+    }
+
+    /** Notes the latest heartbeat of a server. */
+    public void heard(String server, Heartbeat heartbeat) {
+        Heard before = servers.get(server);
+        List<Usage> usage = Objects.requireNonNullElse(heartbeat.usage(), before == null ? List.of() : before.usage);
+        servers.put(server, new Heard(heartbeat, usage, pace.nanoTime()));
+    }
+
+    /** The latest heartbeats of the servers that are online, by their names. */
+    public SortedMap<String, Heartbeat> online() {
+        SortedMap<String, Heartbeat> online = new TreeMap<>();
+        servers.forEach((name, heard) -> {
+            if (isRecent(heard)) {
+                online.put(name, heard.heartbeat);
+            }
+        });
+        return online;
+    }
+
+    private boolean isRecent(Heard heard) {
+        return heard.heartbeat.presence() != Heartbeat.Presence.GONE && !pace.hasPassed(SILENCE_MAX, heard.atNanos);
+    }
+
+    /** Whether a server was heard a moment ago. */
+    public boolean isOnline(String server) {
+        Heard heard = servers.get(server);
+        return heard != null && isRecent(heard);
+    }
+
+    /** Whether a server is online and has not said that it will stop. */
+    public boolean isStaying(String server) {
+        Heard heard = servers.get(server);
+        return heard != null && isRecent(heard) && heard.heartbeat.presence() == Heartbeat.Presence.STAYING;
+    }
+
+    /** The server that serves a group, or null. */
+    public @Nullable String leaderOf(long group) {
+        String leader = null;
+        long latest = -1;
+        for (Map.Entry<String, Heard> each : servers.entrySet()) {
+            long term = each.getValue().heartbeat.leads().getOrDefault(group, -1L);
+            if (term > latest && isRecent(each.getValue())) {
+                leader = each.getKey();
+                latest = term;
+            }
+        }
+        return leader;
+    }
+
+    /** What the servers that are online have reported. */
+    public List<Usage> usage() {
+        return servers.values().stream()
+                .filter(this::isRecent)
+                .flatMap(heard -> heard.usage.stream())
+                .toList();
+    }
+}

@@ -1,0 +1,83 @@
+package dev.natsbroker.broker.jetstream.replica;
+
+import dev.natsbroker.broker.replication.LogMark;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * Writes the state of a replica to its files, one checkpoint at a time, so that the log can forget. Files never hold an uncommitted change as
+ * part of a checkpoint: a leader's waits until what it has captured is committed. Owned by the replica's lane.
+ */
+final class Checkpoints {
+
+    private static final Duration INTERVAL = Duration.ofMinutes(1);
+
+    private final ReplicaContext context;
+    private final Executor lane;
+    private final ReplicaFiles files;
+    private Manifest last = Manifest.EMPTY;
+    private long bytesSince;
+    private long begunAt;
+    private boolean isRequested;
+    private boolean isRunning;
+
+    Checkpoints(ReplicaContext context, Executor lane, ReplicaFiles files) {
+        this.context = context;
+        this.lane = lane;
+        this.files = files;
+    }
+
+    /** The state was loaded from this checkpoint. */
+    void startAt(Manifest manifest) {
+        last = manifest;
+        bytesSince = 0;
+        begunAt = context.pace().nanoTime();
+    }
+
+    Manifest last() {
+        return last;
+    }
+
+    /** Counts a block that the last checkpoint does not hold. */
+    void grown(long bytes) {
+        bytesSince += bytes;
+    }
+
+    void request() {
+        isRequested = true;
+    }
+
+    boolean isRunning() {
+        return isRunning;
+    }
+
+    boolean isDue() {
+        return !isRunning
+                && (isRequested
+                        || bytesSince >= context.checkpointBytes()
+                        || bytesSince > 0 && context.pace().hasPassed(INTERVAL, begunAt));
+    }
+
+    /** @param committed completes when all that was captured is committed */
+    CompletableFuture<Void> write(ReplicaState.Capture capture, CompletableFuture<LogMark> committed) {
+        isRunning = true;
+        isRequested = false;
+        startAt(last);
+        return committed
+                .thenCompose(mark -> context.read(lane, () -> write(capture, mark)))
+                .thenAccept(written -> {
+                    last = written;
+                    capture.done().run();
+                })
+                .whenComplete((done, failure) -> isRunning = false);
+    }
+
+    private Manifest write(ReplicaState.Capture capture, LogMark mark) throws IOException {
+        capture.write().run();
+        Manifest manifest = new Manifest(mark, capture.folders(), capture.note().get());
+        files.write(manifest);
+        return manifest;
+    }
+}

@@ -1,0 +1,36 @@
+package dev.natsbroker.broker.jetstream.replica;
+
+import dev.natsbroker.broker.jetstream.peer.Call;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What a replica asks another one to copy its checkpoint. */
+final class CopyCalls {
+
+    /** Asks for a checkpoint at or after an index. */
+    static final Call<Long, Offer> OFFER = new Call<>("copy-offer", Long.class, Offer.class);
+
+    /** Asks for a piece of a file; a short one is the last. */
+    static final Call<Piece, byte[]> PIECE = new Call<>("copy-piece", Piece.class, byte[].class);
+
+    /** Reports that the copied files were damaged. */
+    static final Call<String, Boolean> DAMAGE = new Call<>("copy-damage", String.class, Boolean.class);
+
+    static final int PIECE_BYTES = 1 << 20;
+
+    /**
+     * The files of a checkpoint.
+     *
+     * @param number names the offer
+     * @param manifest null if this replica is damaged itself
+     * @param files their paths below the data folder, with slashes
+     */
+    record Offer(long number, @Nullable Manifest manifest, List<String> files) {
+        static final Offer DAMAGED = new Offer(0, null, List.of());
+    }
+
+    /** @param file a place in the list of the offer */
+    record Piece(long offer, int file, long position) {}
+
+    private CopyCalls() {}
+}

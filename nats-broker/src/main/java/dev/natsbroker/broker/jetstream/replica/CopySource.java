@@ -1,0 +1,92 @@
+package dev.natsbroker.broker.jetstream.replica;
+
+import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.disk.Folders;
+import dev.natsbroker.broker.jetstream.peer.Attempts;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets other replicas copy the last checkpoint. No further one is written meanwhile, so that its files stay as they are and the log keeps what
+ * follows. Owned by the replica's lane.
+ */
+final class CopySource {
+
+    /** A replica that asks for nothing for so long has finished, or has gone. */
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    private final ReplicaContext context;
+    private final Executor lane;
+    private final ReplicaFiles files;
+    private final Checkpoints checkpoints;
+    private @Nullable CompletableFuture<CopyCalls.Offer> offer;
+    private long usedAt;
+
+    CopySource(ReplicaContext context, Executor lane, ReplicaFiles files, Checkpoints checkpoints) {
+        this.context = context;
+        this.lane = lane;
+        this.files = files;
+        this.checkpoints = checkpoints;
+    }
+
+    /** Whether the files have to stay as they are. */
+    boolean isInUse() {
+        return offer != null && !context.pace().hasPassed(PATIENCE, usedAt);
+    }
+
+    /** The files are about to change. */
+    void withdraw() {
+        offer = null;
+    }
+
+    CompletableFuture<CopyCalls.Offer> offer(long index) {
+        Manifest manifest = checkpoints.last();
+        if (manifest.mark().index() < index) {
+            checkpoints.request();
+            return Attempts.unavailable();
+        }
+        usedAt = context.pace().nanoTime();
+        if (offer == null || offer.isCompletedExceptionally()) {
+            long number = usedAt;
+            offer = context.read(lane, () -> new CopyCalls.Offer(number, manifest, filesOf(manifest)));
+        }
+        return offer;
+    }
+
+    private List<String> filesOf(Manifest manifest) throws IOException {
+        List<String> names = new ArrayList<>();
+        for (String folder : manifest.folders()) {
+            for (Path file : Folders.files(context.disk(), files.data().resolve(folder))) {
+                names.add(files.data().relativize(file).toString().replace('\\', '/'));
+            }
+        }
+        return names;
+    }
+
+    CompletableFuture<byte[]> read(CopyCalls.Piece piece) {
+        CompletableFuture<CopyCalls.Offer> present = offer;
+        if (present == null || !present.isDone() || present.join().number() != piece.offer()) {
+            return Attempts.unavailable();
+        }
+        usedAt = context.pace().nanoTime();
+        Path path = files.data().resolve(present.join().files().get(piece.file()));
+        return context.read(lane, () -> read(path, piece.position()))
+                .thenCompose(
+                        bytes -> offer == present ? CompletableFuture.completedFuture(bytes) : Attempts.unavailable());
+    }
+
+    private byte[] read(Path path, long position) throws IOException {
+        try (DiskFile file = context.disk().openExisting(path)) {
+            ByteBuffer piece = ByteBuffer.allocate((int) Math.min(CopyCalls.PIECE_BYTES, file.size() - position));
+            file.read(piece, position);
+            return piece.array();
+        }
+    }
+}

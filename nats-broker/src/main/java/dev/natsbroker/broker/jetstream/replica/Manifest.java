@@ -1,0 +1,17 @@
+package dev.natsbroker.broker.jetstream.replica;
+
+import dev.natsbroker.broker.replication.LogMark;
+import java.util.List;
+
+/**
+ * What a checkpoint of a replica consists of.
+ *
+ * @param mark the files hold the effects of the log up to here, some of them later ones as well
+ * @param folders the folders that count; others are removed
+ * @param note the rest of the state; empty before the first checkpoint
+ */
+public record Manifest(LogMark mark, List<String> folders, byte[] note) {
+
+    /** Of a replica that has applied nothing. */
+    static final Manifest EMPTY = new Manifest(LogMark.START, List.of(), new byte[0]);
+}

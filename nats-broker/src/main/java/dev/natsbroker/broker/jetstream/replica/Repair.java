@@ -1,0 +1,84 @@
+package dev.natsbroker.broker.jetstream.replica;
+
+import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.Call;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** Gets a sound checkpoint from one of the other replicas, for one that is damaged or too far behind. Owned by the replica's lane. */
+final class Repair {
+
+    private final ReplicaContext context;
+    private final Executor lane;
+    private final String group;
+    private final ReplicaFiles files;
+    private final ReplicaState state;
+    private boolean isCancelled;
+
+    Repair(ReplicaContext context, Executor lane, String group, ReplicaFiles files, ReplicaState state) {
+        this.context = context;
+        this.lane = lane;
+        this.group = group;
+        this.files = files;
+        this.state = state;
+    }
+
+    /** Ends what is being copied soon, for good. */
+    void cancel() {
+        isCancelled = true;
+    }
+
+    /**
+     * Asks the servers in turn for a checkpoint at or after {@code index}.
+     *
+     * @return the checkpoint that lies in the incoming folder, or nothing if all others are damaged; fails if none can be had now
+     */
+    CompletableFuture<Optional<Manifest>> fetch(List<String> servers, long index) {
+        if (servers.isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        List<String> rest = servers.subList(1, servers.size());
+        CompletableFuture<Optional<Manifest>> first = fetchFrom(servers.get(0), index);
+        return first.exceptionally(failure -> Optional.empty())
+                .thenCompose(found -> found.isPresent()
+                        ? first
+                        : fetch(rest, index)
+                                .thenCompose(
+                                        other -> other.isPresent() ? CompletableFuture.completedFuture(other) : first));
+    }
+
+    private CompletableFuture<Optional<Manifest>> fetchFrom(String server, long index) {
+        return ask(server, CopyCalls.OFFER, index).thenCompose(offer -> {
+            Manifest manifest = offer.manifest();
+            if (manifest == null) {
+                return CompletableFuture.completedFuture(Optional.empty());
+            }
+            context.log()
+                    .info("JetStream: group " + group + " copies "
+                            + offer.files().size() + " files from server '" + server + "'");
+            return new CopyFetch(context, lane, files, offer, piece -> ask(server, CopyCalls.PIECE, piece))
+                    .run()
+                    .thenCompose(copied -> verify(server, manifest))
+                    .thenApply(verified -> Optional.of(manifest));
+        });
+    }
+
+    /** The other server may not have read its old messages for long: its damage must not spread. */
+    private CompletableFuture<Void> verify(String server, Manifest manifest) {
+        return context.write(lane, () -> state.verify(files.incoming(), manifest))
+                .whenComplete((done, failure) -> {
+                    if (failure != null && Attempts.causeOf(failure) instanceof DamagedReplicaException damage) {
+                        ask(
+                                server,
+                                CopyCalls.DAMAGE,
+                                "server '" + context.self() + "' has copied it and found: " + damage.getMessage());
+                    }
+                });
+    }
+
+    private <Q, A> CompletableFuture<A> ask(String server, Call<Q, A> call, Q question) {
+        return isCancelled ? Attempts.unavailable() : context.calls().ask(server, call.about(group), question, lane);
+    }
+}

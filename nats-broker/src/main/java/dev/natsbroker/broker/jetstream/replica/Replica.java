@@ -1,0 +1,458 @@
+package dev.natsbroker.broker.jetstream.replica;
+
+import dev.natsbroker.broker.disk.Folders;
+import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.replication.Consensus;
+import dev.natsbroker.broker.replication.ForgottenException;
+import dev.natsbroker.broker.replication.GroupStatus;
+import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.ReplicatedLog;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a {@link ReplicaState} in step with a replicated log. Events only note what is known; {@link #step} then begins the next thing to do,
+ * one at a time:
+ *
+ * <pre>
+ *   load ──► follow ◄──► lead
+ *    ▲ ▲       │           │ deposed with unconfirmed changes, or failed
+ *    │ └───────┼─ unload ◄─┘
+ *    └─ copy ◄─┘ damaged, or too far behind
+ * </pre>
+ *
+ * <p>Owned by its lane, except where noted.
+ */
+public final class Replica {
+
+    private static final Duration TICK = Duration.ofMillis(250);
+    private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final int READ_BYTES = 1 << 20;
+    private static final long NO_COPY = Long.MIN_VALUE;
+
+    /** What the state in memory is worth. */
+    private enum Condition {
+        UNLOADED,
+        SOUND,
+        SPOILED
+    }
+
+    private final ReplicaContext context;
+    private final Executor lane;
+    private final String group;
+    private final ReplicaState state;
+    private final ReplicaFiles files;
+    private final Checkpoints checkpoints;
+    private final CopySource copies;
+    private final Repair repair;
+    private final Set<String> founders = new TreeSet<>();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+    private volatile @Nullable ReplicatedLog log;
+    private volatile LogMark applied = LogMark.START;
+    private volatile @Nullable String trouble;
+    private volatile Condition condition = Condition.UNLOADED;
+    private long committed = -1;
+    /** Up to this index there is nothing more to read. */
+    private long exhausted = -1;
+    /** The term that this server has won, and what it has to apply before it leads. */
+    private @Nullable LogMark elected;
+
+    private @Nullable Term term;
+    /** The least index of the checkpoint that has to be copied. */
+    private long wantedCopy = NO_COPY;
+
+    private boolean isDamaged;
+    private boolean toleratesDamage;
+    private boolean hasGivenUpTerm;
+    private boolean isEligible;
+    private boolean isBusy;
+    private boolean isClosing;
+    private long retryAt;
+    /** The trouble is over when the state has reached this index again. */
+    private long troubleAt;
+
+    /** A replica in {@code directory} that does nothing before {@link #open}. */
+    public Replica(ReplicaContext context, Executor lane, String group, Path directory, ReplicaState state) {
+        this.context = context;
+        this.lane = lane;
+        this.group = group;
+        this.state = state;
+        this.files = new ReplicaFiles(context.disk(), directory);
+        this.checkpoints = new Checkpoints(context, lane, files);
+        this.copies = new CopySource(context, lane, files, checkpoints);
+        this.repair = new Repair(context, lane, group, files, state);
+        this.retryAt = context.pace().nanoTime();
+    }
+
+    /** Opens the log, see {@link Consensus.Membership}. Called in the background, until it succeeds. */
+    public void open(Map<String, String> founding, boolean isFounding, String firstLeader) throws IOException {
+        LogMark checkpoint =
+                Objects.requireNonNullElse(files.manifest(), Manifest.EMPTY).mark();
+        Folders.make(context.disk(), files.log());
+        founders.addAll(founding.keySet());
+        log = context.consensus()
+                .open(
+                        new Consensus.Membership(group, files.log(), founding, isFounding, firstLeader, checkpoint),
+                        new Events());
+        context.calls().answer(CopyCalls.OFFER.about(group), lane, this::offer);
+        context.calls().answer(CopyCalls.PIECE.about(group), lane, copies::read);
+        context.calls().answer(CopyCalls.DAMAGE.about(group), lane, finding -> {
+            fail(new DamagedReplicaException(finding));
+            return CompletableFuture.completedFuture(true);
+        });
+        lane.execute(this::tick);
+    }
+
+    /** The log, once it is open. Thread-safe. */
+    public ReplicatedLog log() {
+        return Objects.requireNonNull(log, "The log is not open");
+    }
+
+    /** What is known of this replica and its group. Thread-safe. */
+    public ReplicaStatus status() {
+        ReplicatedLog open = log;
+        GroupStatus known = open == null ? GroupStatus.UNKNOWN : open.status();
+        return new ReplicaStatus(
+                group,
+                known,
+                applied.index(),
+                condition == Condition.SOUND,
+                trouble == null ? known.trouble() : trouble);
+    }
+
+    /** Has a checkpoint written soon. */
+    public void requestCheckpoint() {
+        checkpoints.request();
+    }
+
+    private void tick() {
+        if (!closed.isDone()) {
+            context.pace().after(TICK, lane, this::tick);
+            step();
+        }
+    }
+
+    private void step() {
+        if (log == null || closed.isDone()) {
+            return;
+        }
+        updateEligibility();
+        if (isBusy) {
+            return;
+        }
+        if (condition == Condition.SOUND && wantedCopy == NO_COPY && checkpoints.isDue() && !copies.isInUse()) {
+            checkpoint();
+        }
+        if (condition == Condition.SOUND && wantedCopy == NO_COPY && !isClosing) {
+            advance();
+        } else if (!checkpoints.isRunning()) {
+            replaceState();
+        }
+    }
+
+    /** A replica that has given up a term must lose it before it stands again. */
+    private void updateEligibility() {
+        boolean may = condition == Condition.SOUND && wantedCopy == NO_COPY && !hasGivenUpTerm;
+        if (may != isEligible) {
+            isEligible = may;
+            log().eligible(may);
+        }
+    }
+
+    private void advance() {
+        if (term != null) {
+            return;
+        }
+        if (trouble != null && Math.max(applied.index(), exhausted) >= troubleAt) {
+            context.log().info("JetStream: this server's replica of group " + group + " works again");
+            trouble = null;
+        }
+        if (committed > Math.max(applied.index(), exhausted)) {
+            run(this::follow);
+        } else if (elected != null && applied.index() >= elected.index()) {
+            term = new Term(elected.term(), log(), applied, checkpoints::grown);
+            state.lead(term);
+        }
+    }
+
+    private void replaceState() {
+        if (condition == Condition.SPOILED || condition == Condition.SOUND && isClosing) {
+            run(this::unload);
+        } else if (isClosing) {
+            run(this::closeLog);
+        } else if (context.pace().nanoTime() - retryAt >= 0) {
+            run(wantedCopy == NO_COPY ? this::load : this::copy);
+        }
+    }
+
+    private void run(Supplier<CompletableFuture<Void>> work) {
+        isBusy = true;
+        Attempts.guarded(work)
+                .whenCompleteAsync(
+                        (done, failure) -> {
+                            isBusy = false;
+                            if (failure != null) {
+                                fail(failure);
+                            }
+                            step();
+                        },
+                        lane);
+    }
+
+    private CompletableFuture<Void> load() {
+        boolean tolerates = toleratesDamage;
+        toleratesDamage = false;
+        condition = Condition.SPOILED;
+        return context.read(lane, () -> files.revert(tolerates))
+                .thenCompose(manifest ->
+                        state.load(files.data(), manifest, tolerates).thenRun(() -> loaded(manifest)));
+    }
+
+    private void loaded(Manifest manifest) {
+        condition = Condition.SOUND;
+        applied = manifest.mark();
+        exhausted = applied.index();
+        checkpoints.startAt(manifest);
+    }
+
+    private CompletableFuture<Void> follow() {
+        long known = committed;
+        return log().read(applied, READ_BYTES)
+                .thenComposeAsync(
+                        piece -> {
+                            piece.blocks().forEach(block -> checkpoints.grown(block.remaining()));
+                            return state.apply(piece.blocks()).thenRun(() -> {
+                                if (piece.end().index() > applied.index()) {
+                                    applied = piece.end();
+                                } else {
+                                    exhausted = known;
+                                }
+                            });
+                        },
+                        lane);
+    }
+
+    private void checkpoint() {
+        Attempts.guarded(() -> {
+                    ReplicaState.Capture capture = state.capture();
+                    if (capture == null) {
+                        return CompletableFuture.<Void>completedFuture(null);
+                    }
+                    copies.withdraw();
+                    return checkpoints
+                            .write(
+                                    capture,
+                                    term == null ? CompletableFuture.completedFuture(applied) : term.committed())
+                            .thenRun(() -> log().checkpointed(checkpoints.last().mark()))
+                            .thenRunAsync(this::step, lane);
+                })
+                .exceptionally(failure -> {
+                    fail(failure);
+                    return null;
+                });
+    }
+
+    private CompletableFuture<CopyCalls.Offer> offer(long index) {
+        if (isDamaged) {
+            return CompletableFuture.completedFuture(CopyCalls.Offer.DAMAGED);
+        }
+        return condition == Condition.SOUND && !checkpoints.isRunning() ? copies.offer(index) : Attempts.unavailable();
+    }
+
+    private CompletableFuture<Void> copy() {
+        CompletableFuture<Void> marked =
+                isDamaged ? context.write(lane, files::markDamaged) : CompletableFuture.completedFuture(null);
+        return marked.thenCompose(done -> repair.fetch(others(), wantedCopy))
+                .thenCompose(copied -> copied.map(this::install).orElseGet(this::continueDamaged))
+                .exceptionally(failure -> {
+                    report("waits for a copy from another server ("
+                            + Attempts.causeOf(failure).getMessage() + "): start those that are down");
+                    retryAt = context.pace().nanoTime() + TICK.toNanos();
+                    return null;
+                });
+    }
+
+    /** The leader first: it is sure to have the log that follows its checkpoint. */
+    private List<String> others() {
+        GroupStatus known = log().status();
+        return (known.voters().isEmpty() ? founders : known.voters())
+                .stream()
+                        .filter(server -> !server.equals(context.self()))
+                        .sorted(Comparator.comparing((String server) -> !server.equals(known.leader()))
+                                .thenComparing(server -> server))
+                        .toList();
+    }
+
+    private CompletableFuture<Void> install(Manifest manifest) {
+        return unload().thenCompose(unloaded -> context.write(lane, () -> files.install(manifest)))
+                .thenRun(() -> {
+                    isDamaged = false;
+                    wantedCopy = wantedCopy > manifest.mark().index() ? wantedCopy : NO_COPY;
+                    checkpoints.startAt(manifest);
+                    log().checkpointed(manifest.mark());
+                });
+    }
+
+    private CompletableFuture<Void> continueDamaged() {
+        if (!isDamaged) {
+            return Attempts.unavailable();
+        }
+        context.log()
+                .error("JetStream: all replicas of group " + group
+                        + " are damaged, this one continues with what it can read:"
+                        + " look at 'lost' in the infos of its streams, and restore them from a backup");
+        isDamaged = false;
+        toleratesDamage = true;
+        wantedCopy = NO_COPY;
+        checkpoints.request();
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private CompletableFuture<Void> unload() {
+        endTerm();
+        copies.withdraw();
+        condition = Condition.UNLOADED;
+        return state.unload();
+    }
+
+    /** The state cannot be trusted any more: it is loaded again, from another server if {@code failure} says that it is damaged. */
+    public void fail(Throwable failure) {
+        Throwable cause = Attempts.causeOf(failure);
+        if (cause instanceof ForgottenException forgotten) {
+            wantCopy(forgotten.index());
+            return;
+        }
+        if (cause instanceof DamagedReplicaException) {
+            report("is damaged and is repaired from another server; check this server's disk: " + cause.getMessage());
+            isDamaged = true;
+            wantCopy(LogMark.START.index());
+        } else if (!(cause instanceof JetStreamException)) {
+            report("has failed and is tried again; check this server's disk and its free space: " + cause);
+            retryAt = context.pace().nanoTime() + RETRY.toNanos();
+        }
+        spoil();
+        endTerm();
+        lane.execute(this::step);
+    }
+
+    private void report(String problem) {
+        if (!problem.equals(trouble) && !isClosing) {
+            context.log().warn("JetStream: this server's replica of group " + group + ' ' + problem);
+        }
+        trouble = problem;
+        troubleAt = committed;
+    }
+
+    private void wantCopy(long index) {
+        wantedCopy = Math.max(wantedCopy, index);
+    }
+
+    private void spoil() {
+        if (condition == Condition.SOUND) {
+            condition = Condition.SPOILED;
+        }
+    }
+
+    /** A term is never led twice: its blocks that are still on their way would be missed. */
+    private void endTerm() {
+        Term ended = term;
+        if (ended != null) {
+            term = null;
+            elected = null;
+            hasGivenUpTerm = true;
+            if (!state.depose()) {
+                spoil();
+            }
+            ended.end();
+        }
+    }
+
+    /** Writes a last checkpoint if that is possible, and closes everything. Thread-safe; called when {@link #open} does not run. */
+    public CompletableFuture<Void> close() {
+        if (log == null) {
+            closed.complete(null);
+        }
+        lane.execute(() -> {
+            isClosing = true;
+            repair.cancel();
+            copies.withdraw();
+            List.of(CopyCalls.OFFER, CopyCalls.PIECE, CopyCalls.DAMAGE)
+                    .forEach(call -> context.calls().forget(call.about(group)));
+            checkpoints.request();
+            step();
+        });
+        return closed;
+    }
+
+    private CompletableFuture<Void> closeLog() {
+        return context.write(lane, log()::close).whenComplete((done, failure) -> closed.complete(null));
+    }
+
+    /** Brings the events of the log to the lane. */
+    private final class Events implements ReplicatedLog.Listener {
+
+        private void note(Runnable event) {
+            lane.execute(() -> {
+                event.run();
+                step();
+            });
+        }
+
+        @Override
+        public void committed(long index) {
+            note(() -> committed = index);
+        }
+
+        @Override
+        public void leading(long number, long index) {
+            note(() -> {
+                committed = Math.max(committed, index);
+                elected = new LogMark(number, index);
+            });
+        }
+
+        @Override
+        public void confirmed(LogMark mark) {
+            note(() -> {
+                committed = Math.max(committed, mark.index());
+                if (term != null) {
+                    applied = mark;
+                    term.confirm(mark);
+                }
+            });
+        }
+
+        @Override
+        public void deposed() {
+            note(() -> {
+                elected = null;
+                endTerm();
+                hasGivenUpTerm = false;
+            });
+        }
+
+        @Override
+        public void needsCheckpoint(long index) {
+            note(() -> {
+                if (log != null && checkpoints.last().mark().index() >= index) {
+                    log().checkpointed(checkpoints.last().mark());
+                } else {
+                    wantCopy(index);
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package dev.natsbroker.broker.jetstream.replica;
+
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.SideBySide;
+import dev.natsbroker.broker.jetstream.peer.Calls;
+import dev.natsbroker.broker.jetstream.peer.Pace;
+import dev.natsbroker.broker.replication.Consensus;
+import dev.natsbroker.broker.runtime.ServerLog;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+
+/**
+ * What the replicas of a server share. Thread-safe.
+ *
+ * @param self the name of this server
+ * @param consensus opens the logs
+ * @param calls reaches the other servers
+ * @param pace the time between servers
+ * @param disk the file layer
+ * @param background runs what waits for the device
+ * @param checkpointBytes after so much of the log a checkpoint is written
+ * @param log the operational log
+ */
+public record ReplicaContext(
+        String self,
+        Consensus consensus,
+        Calls calls,
+        Pace pace,
+        Disk disk,
+        Executor background,
+        long checkpointBytes,
+        ServerLog log) {
+
+    /** Work with a result that waits for the device. */
+    @FunctionalInterface
+    public interface Reading<T> {
+        /** Does the work. */
+        T run() throws IOException;
+    }
+
+    /** Does {@code work} in the background; the future completes on {@code owner}. */
+    public <T> CompletableFuture<T> read(Executor owner, Reading<T> work) {
+        return CompletableFuture.supplyAsync(
+                        () -> {
+                            try {
+                                return work.run();
+                            } catch (IOException e) {
+                                throw new CompletionException(e);
+                            }
+                        },
+                        background)
+                .whenCompleteAsync((result, failure) -> {}, owner);
+    }
+
+    /** The same for work without a result. */
+    public CompletableFuture<Void> write(Executor owner, SideBySide.Work work) {
+        return read(owner, () -> {
+                    work.run();
+                    return true;
+                })
+                .thenAccept(done -> {});
+    }
+}

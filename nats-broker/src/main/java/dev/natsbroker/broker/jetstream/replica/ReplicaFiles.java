@@ -1,0 +1,112 @@
+package dev.natsbroker.broker.jetstream.replica;
+
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.Folders;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The folder of a replica. Waits for the device.
+ *
+ * <pre>
+ *   log/             the replicated log and the votes
+ *   data/manifest    the last checkpoint
+ *   data/FOLDER/…    what it names
+ *   data/damaged     there from the moment damage is found until it is repaired
+ *   incoming/        the data of another replica, while it is being copied
+ *   outdated/        the data that it replaces, while that is being removed
+ * </pre>
+ */
+record ReplicaFiles(Disk disk, Path root) {
+
+    private static final String MANIFEST = "manifest";
+
+    Path log() {
+        return root.resolve("log");
+    }
+
+    Path data() {
+        return root.resolve("data");
+    }
+
+    Path incoming() {
+        return root.resolve("incoming");
+    }
+
+    private Path damageMark() {
+        return data().resolve("damaged");
+    }
+
+    /** The last checkpoint; null if its manifest is damaged or missing. A new replica gets an empty one. */
+    @Nullable
+    Manifest manifest() throws IOException {
+        Manifest found = manifestIn(data()).read();
+        if (found != null || !folders().isEmpty()) {
+            return found;
+        }
+        Folders.make(disk, data());
+        write(Manifest.EMPTY);
+        return Manifest.EMPTY;
+    }
+
+    void write(Manifest manifest) throws IOException {
+        manifestIn(data()).write(manifest);
+    }
+
+    private RecordFile<Manifest> manifestIn(Path folder) {
+        return new RecordFile<>(disk, folder.resolve(MANIFEST), Manifest.class);
+    }
+
+    private List<Path> folders() throws IOException {
+        return disk.list(data()).stream().filter(disk::isDirectory).toList();
+    }
+
+    /** Goes back to the last checkpoint: the log makes later folders again if they were committed. */
+    Manifest revert(boolean toleratesDamage) throws IOException {
+        Manifest manifest = manifest();
+        if (manifest == null) {
+            throw new DamagedReplicaException(data().resolve(MANIFEST) + " is missing or damaged");
+        }
+        if (!toleratesDamage && disk.exists(damageMark())) {
+            throw new DamagedReplicaException("an earlier run has found damage in " + data());
+        }
+        disk.delete(damageMark());
+        disk.syncDirectory(data()); // after a kill, a loss of power could still bring back the manifest before this one
+        Set<String> named = Set.copyOf(manifest.folders());
+        for (Path folder : folders()) {
+            if (!named.contains(String.valueOf(folder.getFileName()))) {
+                Folders.remove(disk, folder);
+            }
+        }
+        return manifest;
+    }
+
+    /** Opening a store mends some damage by giving up what it has hit, so that a restart would not find it again. */
+    void markDamaged() throws IOException {
+        disk.open(damageMark()).close();
+        disk.syncDirectory(data());
+    }
+
+    void clearIncoming() throws IOException {
+        Folders.remove(disk, incoming());
+        Folders.make(disk, incoming());
+    }
+
+    /** Puts the copied files in the place of the present ones. A crash in between leaves none, and they are copied again. */
+    void install(Manifest manifest) throws IOException {
+        Path outdated = root.resolve("outdated");
+        Folders.sync(disk, incoming());
+        manifestIn(incoming()).write(manifest);
+        Folders.remove(disk, outdated);
+        if (disk.exists(data())) {
+            disk.move(data(), outdated);
+            disk.syncDirectory(root);
+        }
+        disk.move(incoming(), data());
+        disk.syncDirectory(root);
+        Folders.remove(disk, outdated);
+    }
+}

@@ -1,0 +1,58 @@
+package dev.natsbroker.broker.jetstream.replica;
+
+import dev.natsbroker.broker.disk.SideBySide;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** What the blocks of a log build up. Called on the replica's lane, where the futures complete, except for {@link #verify}. */
+public interface ReplicaState {
+
+    /**
+     * Everything that was applied or proposed at one moment.
+     *
+     * @param folders as in the manifest
+     * @param note as in the manifest; called in the background
+     * @param write makes the folders durable; called in the background, once all that they hold is committed
+     * @param done runs on the lane when the manifest is durable
+     */
+    record Capture(List<String> folders, Supplier<byte[]> note, SideBySide.Work write, Runnable done) {}
+
+    /**
+     * Reads a checkpoint. {@link #unload} follows even if it fails.
+     *
+     * @param toleratesDamage whether to continue with what can be read; otherwise damage is a {@link DamagedReplicaException}
+     */
+    CompletableFuture<Void> load(Path directory, Manifest manifest, boolean toleratesDamage);
+
+    /**
+     * Reads all of a checkpoint that came from another replica. Called in the background.
+     *
+     * @throws DamagedReplicaException if any of it is damaged
+     */
+    void verify(Path directory, Manifest manifest) throws IOException;
+
+    /** Applies committed blocks. */
+    CompletableFuture<Void> apply(List<ByteBuffer> blocks);
+
+    /** Everything is applied, and this server leads. The blocks that it proposes are not passed to {@link #apply} when they are confirmed. */
+    void lead(Term term);
+
+    /**
+     * This server leads no more.
+     *
+     * @return whether the state holds nothing but confirmed blocks; if not, it is loaded again
+     */
+    boolean depose();
+
+    /** Begins a checkpoint; null if that is not possible at this moment. */
+    @Nullable
+    Capture capture();
+
+    /** Forgets everything and closes the files. */
+    CompletableFuture<Void> unload();
+}

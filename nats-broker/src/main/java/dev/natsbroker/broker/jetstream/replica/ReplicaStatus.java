@@ -1,0 +1,38 @@
+package dev.natsbroker.broker.jetstream.replica;
+
+import dev.natsbroker.broker.replication.GroupStatus;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a replica is doing.
+ *
+ * @param group the name of its group
+ * @param log what its log knows
+ * @param applied up to which index its state has the log's effects
+ * @param isLoaded whether the state is there
+ * @param trouble what keeps it from working, or null
+ */
+public record ReplicaStatus(
+        String group,
+        GroupStatus log,
+        long applied,
+        boolean isLoaded,
+        @Nullable String trouble) {
+
+    /** A replica under load is always a few entries behind. */
+    public static final int CURRENT_LAG_MAX = 64;
+
+    /** Whether the replica of server {@code self} votes, knows its leader, and has nearly all that is committed. */
+    public boolean isCurrent(String self) {
+        return isLoaded
+                && trouble == null
+                && log.leader() != null
+                && log.voters().contains(self)
+                && lag() <= CURRENT_LAG_MAX;
+    }
+
+    /** How many committed entries the state lacks. */
+    public long lag() {
+        return Math.max(0, log.committed() - applied);
+    }
+}

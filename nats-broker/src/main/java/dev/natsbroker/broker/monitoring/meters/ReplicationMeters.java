@@ -1,0 +1,84 @@
+package dev.natsbroker.broker.monitoring.meters;
+
+import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
+import dev.natsbroker.broker.jetstream.model.PeerInfo;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.FunctionTimer;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * A server's part in its JetStream cluster as meters {@code nats.broker.jetstream.cluster.…}.
+ *
+ * @param figures what was seen a moment ago
+ */
+record ReplicationMeters(Supplier<ClusterFigures> figures) {
+
+    private static final String PREFIX = "nats.broker.jetstream.cluster.";
+
+    List<Meter> bind(MeterRegistry registry) {
+        return List.of(
+                gauge(
+                        registry,
+                        "groups",
+                        "Groups of streams that this server belongs to",
+                        now -> now.groups().size()),
+                gauge(registry, "groups.led", "Those that it leads", now -> count(now, ClusterFigures.Group::isLeader)),
+                gauge(
+                        registry,
+                        "groups.leaderless",
+                        "Those that have no leader",
+                        now -> count(now, group -> group.leader().isEmpty())),
+                gauge(
+                        registry,
+                        "meta.leader",
+                        "1 on the meta leader",
+                        now -> now.meta() != null && now.meta().isLeader() ? 1 : 0),
+                gauge(
+                        registry,
+                        "lag",
+                        "The most committed entries that this server, or a follower of it, lacks",
+                        ReplicationMeters::lag),
+                FunctionCounter.builder(
+                                PREFIX + "elections",
+                                this,
+                                each -> each.figures.get().elections())
+                        .description("How often this server has become the leader of a group of streams")
+                        .register(registry),
+                FunctionTimer.builder(
+                                PREFIX + "commit",
+                                this,
+                                each -> each.figures.get().commits(),
+                                each -> each.figures.get().commitNanos(),
+                                TimeUnit.NANOSECONDS)
+                        .description("From proposing a block until a majority has it on disk")
+                        .register(registry));
+    }
+
+    private Meter gauge(
+            MeterRegistry registry, String name, String description, ToDoubleFunction<ClusterFigures> value) {
+        return Gauge.builder(PREFIX + name, this, each -> value.applyAsDouble(each.figures.get()))
+                .description(description)
+                .strongReference(true)
+                .register(registry);
+    }
+
+    private static double count(ClusterFigures now, Predicate<ClusterFigures.Group> counted) {
+        return (double) now.groups().stream().filter(counted).count();
+    }
+
+    private static double lag(ClusterFigures now) {
+        return (double) now.groups().stream()
+                .mapToLong(group -> group.replicas().stream()
+                        .mapToLong(PeerInfo::lag)
+                        .reduce(group.status().lag(), Math::max))
+                .max()
+                .orElse(0);
+    }
+}

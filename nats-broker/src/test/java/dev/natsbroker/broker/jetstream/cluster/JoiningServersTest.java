@@ -1,0 +1,118 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import static dev.natsbroker.broker.jetstream.cluster.ClusterClient.texts;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.Folders;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Servers that come together with different pasts. */
+class JoiningServersTest {
+
+    private ReplicatedCluster cluster;
+
+    @BeforeEach
+    void prepare(@TempDir Path folder) {
+        cluster = new ReplicatedCluster(folder);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private void startAll(String... names) {
+        List.of(names).forEach(cluster::start);
+        cluster.awaitHealthy();
+    }
+
+    @Test
+    void shouldAdoptTheStreamsOfAServerThatStoodAlone() {
+        cluster.start("S1", "");
+        ClusterClient alone = cluster.connect("S1");
+        alone.create("s", 1, "");
+        alone.publish("s", 1, 3);
+        cluster.stop("S1");
+
+        startAll("S1", "S2");
+        ClusterClient app = cluster.connect("S2");
+        assertThat(app.leaderOf("s")).isEqualTo("S1");
+        app.update("s", 2, "");
+
+        app.makeLeader("s", "S2");
+        assertThat(app.contents("s")).isEqualTo(texts(1, 3));
+    }
+
+    @Test
+    void shouldIgnoreAServerWithTheDataOfAnotherCluster() {
+        startAll("S3", "S4");
+        cluster.connect("S3").create("foreign", 2, "");
+        cluster.names().forEach(cluster::stop);
+        startAll("S1", "S2");
+
+        cluster.start("S3");
+
+        cluster.await(
+                "the warning",
+                () -> cluster.log().stream()
+                        .anyMatch(line -> line.contains("server 'S3' is ignored because it has the data of")));
+        assertThat(cluster.connect("S1").ok("STREAM.NAMES", "").path("total").asInt())
+                .isZero();
+    }
+
+    /** The steps of "A lost majority" in the manual. */
+    @Test
+    void shouldFoundANewClusterFromTheLastServer() throws IOException {
+        startAll("S1", "S2");
+        ClusterClient before = cluster.connect("S1");
+        before.create("s", 2, "");
+        before.publish("s", 1, 3);
+        before.makeLeader("s", "S1");
+        cluster.stop("S2");
+        cluster.stop("S1");
+
+        Path store = cluster.storeOf("S1").resolve("jetstream");
+        Path rescued = Files.createDirectories(store.resolve("accounts/rescued/streams"));
+        for (Path file : Folders.files(Disk.system(), store.resolve("cluster"))) {
+            if (file.endsWith("stream.meta")) {
+                Files.move(file.getParent(), rescued.resolve(file.getParent().getFileName()));
+            }
+        }
+        Folders.remove(Disk.system(), store.resolve("cluster"));
+        startAll("S1", "S3");
+
+        ClusterClient app = cluster.connect("S3");
+        cluster.await("two replicas", () -> app.serversOf("s").equals(Set.of("S1", "S3")));
+        assertThat(app.contents("s")).isEqualTo(texts(1, 3));
+    }
+
+    @Test
+    void shouldPlaceStreamsInTheClustersOfASuperCluster() {
+        int port = cluster.start("S1", "gateway { name: east, listen: \"127.0.0.1:-1\" }")
+                .view()
+                .servers()
+                .gatewayAddress()
+                .getPort();
+        cluster.start(
+                "S2",
+                "gateway { name: west, listen: \"127.0.0.1:-1\", gateways: [{name: east, url: \"nats://127.0.0.1:"
+                        + port + "\"}] }");
+        ClusterClient west = cluster.awaitHealthy().connect("S2");
+        assertThat(west.create("s", 1, "").at("/cluster/name").asString()).isEqualTo("west");
+        west.publish("s", 1, 3);
+
+        west.update("s", 1, "'placement':{'cluster':'east'}");
+
+        cluster.await("the move", () -> west.leaderOf("s").equals("S1"));
+        assertThat(west.contents("s")).isEqualTo(texts(1, 3));
+    }
+}

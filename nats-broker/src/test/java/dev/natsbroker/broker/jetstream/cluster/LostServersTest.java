@@ -1,0 +1,205 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import static dev.natsbroker.broker.jetstream.cluster.ClusterClient.codeOf;
+import static dev.natsbroker.broker.jetstream.cluster.ClusterClient.texts;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.Folders;
+import io.nats.client.impl.Headers;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three servers with ten messages, of which servers and files go and come. */
+class LostServersTest {
+
+    private ReplicatedCluster cluster;
+    private ClusterClient app;
+
+    @BeforeEach
+    void start(@TempDir Path folder) {
+        cluster = ReplicatedCluster.of(folder, 3);
+        app = cluster.connect("S1");
+        app.create("s", 3, "");
+        app.consumer("s", "c");
+        app.publish("s", 1, 10);
+        app.makeLeader("s", "S3");
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void shouldWorkWithTwoServersAndWaitWithOne() {
+        app.create("single", 1, "'placement':{'tags':['is:S3']}");
+        cluster.stop("S3");
+        app.publish("s", 11, 12);
+        app.create("late", 3, "");
+        cluster.await("offline", () -> codeOf(app.api("STREAM.INFO.single", "")) == 10118);
+        assertThat(app.ok("STREAM.LIST", "").path("missing").toString()).contains("single");
+
+        cluster.stop("S2");
+        assertThat(app.once("s.x", new Headers().add("Nats-Msg-Id", "message-13"), "message-13")
+                        .path("seq")
+                        .asInt(0))
+                .isZero();
+        cluster.await("10008", () -> codeOf(app.once("$JS.API.STREAM.NAMES", new Headers(), "")) == 10008);
+        cluster.await(
+                "an info without a leader",
+                () -> app.api("STREAM.INFO.s", "").at("/cluster/replicas").size() == 3);
+        assertThat(cluster.page("S1", "/healthz").path("error").asString()).contains("meta leader");
+        assertThat(cluster.page("S1", "/healthz?js-server-only=true")
+                        .path("status")
+                        .asString())
+                .isEqualTo("ok");
+
+        cluster.start("S3");
+        app.publish("s", 13, 14);
+        app.publish("late", 1, 1);
+        app.publish("single", 1, 1);
+        assertThat(app.contents("s")).isEqualTo(texts(1, 14));
+    }
+
+    @Test
+    void shouldHaveEverythingAfterAllHaveStopped() {
+        app.consumeUpTo("s", "c", 4);
+        List<String> all = cluster.names();
+        all.forEach(cluster::stop);
+
+        all.forEach(cluster::start);
+
+        assertThat(cluster.awaitHealthy().connect("S2").consumeUpTo("s", "c", 10))
+                .hasSameElementsAs(texts(5, 10));
+    }
+
+    @Test
+    void shouldFillAnEmptyDiskUnderAKnownName() throws IOException {
+        cluster.stop("S3");
+        Folders.remove(Disk.system(), cluster.storeOf("S3"));
+
+        cluster.start("S3");
+        cluster.awaitHealthy().stop("S2");
+
+        app.makeLeader("s", "S3");
+        app.publish("s", 11, 11);
+        assertThat(app.contents("s")).isEqualTo(texts(1, 11));
+    }
+
+    @Test
+    void shouldRepairDamagedMessagesFromAnotherServer() throws IOException {
+        cluster.stop("S3");
+        for (Path file : Folders.files(Disk.system(), cluster.storeOf("S3"))) {
+            if (file.toString().endsWith(".seg")) {
+                Files.writeString(
+                        file,
+                        Files.readString(file, StandardCharsets.ISO_8859_1).replace("message-5", "massage-5"),
+                        StandardCharsets.ISO_8859_1);
+            }
+        }
+
+        cluster.start("S3");
+
+        app.makeLeader("s", "S3");
+        assertThat(app.contents("s")).isEqualTo(texts(1, 10));
+        assertThat(cluster.log())
+                .anyMatch(line ->
+                        line.contains("S3 WARN") && line.contains("is damaged and is repaired from another server"));
+    }
+
+    @Test
+    void shouldReplaceARemovedServer() {
+        cluster.stop("S3");
+        ClusterClient system = cluster.connect("S1", "sys");
+        assertThat(codeOf(system.api("SERVER.REMOVE", "{'peer':'S9'}"))).isEqualTo(10044);
+
+        system.api("SERVER.REMOVE", "{'peer':'S3'}");
+        cluster.start("S4");
+
+        cluster.await("the move", () -> app.serversOf("s").equals(Set.of("S1", "S2", "S4")));
+        cluster.awaitHealthy()
+                .await(
+                        "three voters",
+                        () -> cluster.page("S1", "/jsz")
+                                        .at("/meta_cluster/cluster_size")
+                                        .asInt()
+                                == 3);
+        cluster.stop("S2");
+        app.create("late", 2, "");
+        assertThat(app.consumeUpTo("s", "c", 10)).hasSameElementsAs(texts(1, 10));
+    }
+
+    @Test
+    void shouldGrowToFiveReplicasAndEvacuateAServer() {
+        cluster.start("S4");
+        cluster.start("S5");
+        cluster.awaitHealthy();
+        app.update("s", 5, "");
+        cluster.await("five replicas", () -> app.serversOf("s").size() == 5);
+        app.update("s", 3, "");
+        cluster.await("three replicas", () -> app.serversOf("s").size() == 3);
+        String leaving = app.leaderOf("s");
+
+        cluster.connect("S1", "sys").ok("SERVER.EVACUATE", "{'peer':'" + leaving + "'}");
+
+        cluster.await("the move", () -> !app.serversOf("s").contains(leaving));
+        assertThat(app.contents("s")).isEqualTo(texts(1, 10));
+    }
+
+    @Test
+    void shouldCancelAMoveThatCannotEnd() {
+        app.create("pair", 2, "'placement':{'tags':['!is:S1']}");
+        app.publish("pair", 1, 2);
+        cluster.stop("S3");
+        cluster.await("the move to begin", () -> {
+            app.connection()
+                    .publish(
+                            "$JS.API.STREAM.UPDATE.pair",
+                            ClusterClient.config("pair", 1, "")
+                                    .replace('\'', '"')
+                                    .getBytes(StandardCharsets.UTF_8));
+            return app.api("STREAM.INFO.pair", "")
+                            .at("/cluster/desired/origin/replicas")
+                            .asInt(0)
+                    == 2;
+        });
+
+        cluster.await("the move to end", () -> {
+            app.connection().publish("$JS.API.STREAM.CANCEL_MOVE.pair", null);
+            return !app.ok("STREAM.INFO.pair", "").path("cluster").has("desired");
+        });
+        cluster.start("S3");
+
+        assertThat(app.serversOf("pair")).containsExactly("S2", "S3");
+        assertThat(app.contents("pair")).isEqualTo(texts(1, 2));
+    }
+
+    @Test
+    void shouldHandOverInLameDuckMode() {
+        cluster.connect("S3"); // or it would stop at once
+
+        cluster.server("S3").enterLameDuckMode();
+
+        cluster.await("another leader", () -> !app.leaderOf("s").equals("S3"));
+        app.publish("s", 11, 11);
+    }
+
+    @Test
+    void shouldRefuseTheStoreOfAnotherServer() throws IOException {
+        cluster.stop("S3");
+        Files.move(cluster.storeOf("S3"), cluster.storeOf("S4"));
+
+        assertThatThrownBy(() -> cluster.start("S4"))
+                .hasMessageContaining("belongs to server 'S3', but this one is named 'S4'");
+    }
+}
