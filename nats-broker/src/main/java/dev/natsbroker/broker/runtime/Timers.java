@@ -59,7 +59,7 @@ public final class Timers {
     public Timers(BrokerClock clock, Wakeup wakeup) {
         this.clock = clock;
         this.wakeup = wakeup;
-        this.registration = clock.onAdvance(() -> wakeup.execute(runDue));
+        this.registration = clock.onAdvance(() -> wakeup.execute(this::clockMoved));
     }
 
     /** Runs {@code task} on the owner thread once {@code delayNanos} have passed. */
@@ -94,6 +94,14 @@ public final class Timers {
     /** The number of timers in the heap, cancelled ones included. */
     int size() {
         return queue.size();
+    }
+
+    /** A wake-up that stayed would ask for the next one, and so each move of the clock would leave one more of them for good. */
+    private void clockMoved() {
+        if (pendingWakeup != null) {
+            pendingWakeup.cancel(false);
+        }
+        runDue();
     }
 
     /** Runs what is due. */

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
 class TimersTest {
     /** Runs what is to run at once on the test's thread; delayed wake-ups never come, the clock is moved by hand. */
     static final class SameThread implements Timers.Wakeup {
+        private final List<Future<?>> wakeups = new ArrayList<>();
+
         @Override
         public void execute(Runnable task) {
             task.run();
@@ -22,7 +24,9 @@ class TimersTest {
 
         @Override
         public Future<?> schedule(Runnable task, long delay, TimeUnit unit) {
-            return new CompletableFuture<>();
+            Future<?> wakeup = new CompletableFuture<>();
+            wakeups.add(wakeup);
+            return wakeup;
         }
     }
 
@@ -62,6 +66,17 @@ class TimersTest {
         clock.advance(Duration.ofSeconds(1));
         assertThat(timers.nextDelayNanos()).isEqualTo(Long.MAX_VALUE);
         assertThat(ran).containsExactly("kept");
+    }
+
+    @Test
+    void shouldKeepOneWakeupHoweverOftenTheClockIsMoved() {
+        SameThread thread = new SameThread();
+        new Timers(clock, thread).after(Duration.ofHours(1).toNanos(), () -> {});
+
+        clock.advance(Duration.ofSeconds(1));
+        clock.advance(Duration.ofSeconds(1));
+
+        assertThat(thread.wakeups).filteredOn(wakeup -> !wakeup.isCancelled()).hasSize(1);
     }
 
     @Test
