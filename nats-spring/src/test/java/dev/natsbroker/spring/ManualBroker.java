@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -33,13 +34,18 @@ public final class ManualBroker implements BeforeAllCallback, AfterAllCallback {
                 .options(BrokerOptions.builder()
                         .host("127.0.0.1")
                         .port(0)
+                        // Clients answer in real time: jumps of the clock must not make them look dead.
+                        .timing(timing -> timing.pingInterval(Duration.ofDays(365)))
                         .jetStream(jetStream -> jetStream.enabled(true).storeDirectory(store))
                         .build())
                 .start();
     }
 
-    /** The broker's clock. */
+    /** The broker's clock, once its loops have finished what they were doing: an answer may leave before its timer is set. */
     public ManualClock clock() {
+        broker.view()
+                .loops()
+                .forEach(loop -> CompletableFuture.runAsync(() -> {}, loop).join());
         return clock;
     }
 
@@ -50,6 +56,7 @@ public final class ManualBroker implements BeforeAllCallback, AfterAllCallback {
                     .server(broker.clientUri().toString())
                     .reconnectWait(Duration.ofMillis(20))
                     .maxReconnects(-1)
+                    .connectionTimeout(Duration.ofSeconds(20)) // also for requests, which wait for the disk
                     .build());
             connections.add(connection);
             return new FixedConnectionFactory(connection);

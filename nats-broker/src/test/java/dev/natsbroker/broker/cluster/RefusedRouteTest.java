@@ -5,6 +5,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.conformance.Await;
+import dev.natsbroker.broker.conformance.LoopTurns;
 import dev.natsbroker.broker.conformance.RawClient;
 import dev.natsbroker.broker.runtime.ManualClock;
 import java.io.IOException;
@@ -62,6 +63,7 @@ class RefusedRouteTest {
 
             CompletableFuture<RawClient> third = CompletableFuture.supplyAsync(this::accept);
             for (int i = 0; i < 12; i++) {
+                LoopTurns.await(server);
                 clock.advance(SECOND);
             }
 

@@ -34,7 +34,7 @@ final class SimulatedNetwork implements AutoCloseable {
             system_account: SYS
             ping_interval: "1h"
             """;
-    /** So much time passes while the test waits a millisecond. */
+    /** So much time passes between two looks of a test that waits. */
     private static final Duration STEP = Duration.ofMillis(20);
 
     private final ManualClock clock = new ManualClock(Instant.parse("2026-01-01T00:00:00Z"));
@@ -189,10 +189,17 @@ final class SimulatedNetwork implements AutoCloseable {
         Await.until(what, () -> {
             boolean holds = condition.getAsBoolean();
             if (!holds) {
+                catchUp();
                 clock.advance(step);
             }
             return holds;
         });
+    }
+
+    /** Time must not run away from threads that get no processor: what takes how long would depend on the machine. */
+    private void catchUp() {
+        relays.submit(() -> {}).syncUninterruptibly();
+        servers.forEach(SimulatedServer::catchUp);
     }
 
     /** Lets time pass, a lot of it. */

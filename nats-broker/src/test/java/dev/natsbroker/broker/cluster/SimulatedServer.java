@@ -5,6 +5,7 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
+import dev.natsbroker.broker.conformance.LoopTurns;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.runtime.ManualClock;
@@ -105,6 +106,13 @@ final class SimulatedServer implements AutoCloseable {
     void stop() {
         relays().forEach(relay -> relay.leadTo(0));
         broker().stop();
+    }
+
+    /** Waits for a turn of its event loops, if it runs. */
+    void catchUp() {
+        if (broker != null) {
+            LoopTurns.await(broker);
+        }
     }
 
     NatsBroker broker() {

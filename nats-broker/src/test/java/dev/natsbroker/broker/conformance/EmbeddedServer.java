@@ -69,6 +69,7 @@ final class EmbeddedServer implements TestServer {
 
     @Override
     public void advance(Duration step) {
+        LoopTurns.await(broker);
         clock.advance(step);
     }
 

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.monitoring;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
+import dev.natsbroker.broker.conformance.LoopTurns;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.runtime.ManualClock;
 import dev.natsbroker.broker.runtime.ServerLog;
@@ -85,7 +86,9 @@ public final class MonitoredBroker implements AutoCloseable {
         return broker.view();
     }
 
+    /** The clock, once the broker has finished what it began at the present time. */
     public ManualClock clock() {
+        LoopTurns.await(broker);
         return clock;
     }
 
