@@ -27,7 +27,7 @@ final class IdleCheck {
     IdleCheck(TestBroker broker, String account) {
         this.broker = broker;
         this.account = account;
-        this.settlement = new Settlement(broker);
+        this.settlement = new Settlement(broker.cluster());
     }
 
     void await(Duration timeout) {

@@ -17,7 +17,7 @@ public final class NatsFault implements AutoCloseable {
         this.mend = mend;
     }
 
-    /** How often it has struck: acknowledgements lost, answers held back, connections refused; 0 for refused subjects. */
+    /** How often it has struck: acknowledgements lost, answers held back, connections refused; 0 for refused subjects, servers and links. */
     public int hits() {
         return hits.getAsInt();
     }

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.connection.ClientSnapshot;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.subject.Subjects;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -18,7 +19,7 @@ import java.util.function.Predicate;
 
 /**
  * Breaks something between the broker and the clients of this test's account; other accounts of the broker notice nothing, unless a
- * server is stopped.
+ * server or a link between servers fails.
  *
  * <pre>{@code
  * try (NatsFault fault = faults.losePublishAcks("ORDERS", 1)) {
@@ -29,6 +30,8 @@ import java.util.function.Predicate;
  * <p>Each method returns when the fault is in force. What a test does not release is released after it. Thread-safe.
  */
 public final class NatsFaults {
+    private static final Duration DELAY_MAX = Duration.ofDays(1);
+
     private final TestBroker broker;
     private final FaultPoints points;
     private final String account;
@@ -43,7 +46,7 @@ public final class NatsFaults {
         this.points = broker.faultPoints();
         this.account = account;
         this.accounts = accounts;
-        this.settlement = new Settlement(broker);
+        this.settlement = new Settlement(broker.cluster());
     }
 
     /**
@@ -128,7 +131,7 @@ public final class NatsFaults {
     }
 
     /**
-     * Stops a server of the cluster, as if its machine had failed: its clients go to the other servers. When this is released, the server
+     * Stops a server of the cluster, as an operator would: its clients go to the other servers. When this is released, the server
      * starts again at the same port, with the streams that it had. Accounts are not spared: they all lose the server.
      *
      * @param number 1 for the first server, which has JetStream
@@ -136,16 +139,54 @@ public final class NatsFaults {
      * @throws IllegalStateException if the broker is no cluster
      */
     public NatsFault stopServer(int number) {
-        TestCluster cluster = broker.cluster();
-        if (cluster.servers().size() == 1) {
-            throw new IllegalStateException("Cannot stop a server: there is only one; say @EmbeddedNats(servers = 3)");
+        TestCluster cluster = requireCluster("stop a server");
+        requireRunning(number);
+        cluster.stop(number);
+        return beginAbsence(number, "stopped");
+    }
+
+    /**
+     * Ends a server as {@code kill -9} would: it says nothing more to clients and other servers, and writes nothing more to its store. When
+     * this is released, the server starts again at the same ports, and recovers its streams.
+     *
+     * @throws IllegalArgumentException if there is no such server, or it is stopped already
+     * @throws IllegalStateException if the broker is no cluster
+     */
+    public NatsFault killServer(int number) {
+        TestCluster cluster = requireCluster("kill a server");
+        requireRunning(number);
+        cluster.kill(number);
+        return beginAbsence(number, "killed");
+    }
+
+    /**
+     * Stops a server and starts it again, at the same ports and with the same store. Returns when it is back in the cluster.
+     *
+     * @throws IllegalArgumentException if there is no such server, or it is stopped already
+     * @throws IllegalStateException if the broker is no cluster
+     */
+    public void restartServer(int number) {
+        stopServer(number).release();
+    }
+
+    private TestCluster requireCluster(String action) {
+        if (!broker.cluster().hasNetwork()) {
+            throw new IllegalStateException(
+                    "Cannot " + action + ": there is only one server; say @EmbeddedNats(servers = 3)");
         }
-        TestServer server = cluster.server(number);
-        if (!server.broker().isRunning()) {
+        return broker.cluster();
+    }
+
+    private void requireRunning(int number) {
+        if (!server(number).isRunning()) {
             throw new IllegalArgumentException("Server " + number + " is stopped already; release that fault first");
         }
-        cluster.stop(number);
-        return begin("server " + number + " is stopped", () -> 0, () -> {
+    }
+
+    private NatsFault beginAbsence(int number, String how) {
+        TestCluster cluster = broker.cluster();
+        TestServer server = cluster.server(number);
+        return begin("server " + number + " is " + how, () -> 0, () -> {
             cluster.startAgain(number);
             accounts.include(server.broker());
             server.open();
@@ -153,7 +194,7 @@ public final class NatsFaults {
     }
 
     /**
-     * The same for the server that the client of this name (jnats: {@code connectionName}) is connected to.
+     * As {@link #stopServer}, for the server that the client of this name (jnats: {@code connectionName}) is connected to.
      *
      * @throws IllegalArgumentException if no such client is connected
      */
@@ -166,6 +207,68 @@ public final class NatsFaults {
             }
         }
         throw noClient(clientName);
+    }
+
+    /**
+     * A server by its number, to connect a client to one side of a fault. After each start it is another object with the same address.
+     *
+     * @throws IllegalArgumentException if there is no such server
+     */
+    public NatsBroker server(int number) {
+        return broker.cluster().server(number).broker();
+    }
+
+    /**
+     * Cuts the link between two servers: their connection ends, and what is under way is lost. Both keep their clients and their other
+     * links. Releasing this heals the link, unless another fault cuts it too.
+     *
+     * @throws IllegalArgumentException unless these are two servers of the cluster
+     * @throws IllegalStateException if the broker is no cluster
+     */
+    public NatsFault cutLink(int one, int other) {
+        ClusterLink link = requireCluster("cut a link").link(one, other);
+        return cut("the link between servers " + one + " and " + other + " is cut", List.of(link));
+    }
+
+    /**
+     * Cuts all links of a server, as {@link #cutLink} does. It goes on serving its own clients.
+     *
+     * @throws IllegalArgumentException if there is no such server
+     * @throws IllegalStateException if the broker is no cluster
+     */
+    public NatsFault cutOffServer(int number) {
+        return cut(
+                "server " + number + " is cut off",
+                requireCluster("cut off a server").linksOf(number));
+    }
+
+    private NatsFault cut(String what, List<ClusterLink> links) {
+        broker.cluster().cut(links);
+        return begin(what, () -> 0, () -> broker.cluster().heal(links));
+    }
+
+    /**
+     * Delays everything between two servers, each way, and keeps its order. When this is released, what is under way arrives at once.
+     *
+     * @param delay in the broker's time: in virtual time nothing arrives until the test has moved the clock that far
+     * @throws IllegalArgumentException unless these are two servers of the cluster whose link is not slow yet, and the delay is more than
+     *     zero and at most a day
+     * @throws IllegalStateException if the broker is no cluster
+     */
+    public NatsFault slowLink(int one, int other, Duration delay) {
+        ClusterLink link = requireCluster("slow a link").link(one, other);
+        String name = "the link between servers " + one + " and " + other;
+        if (delay.isNegative() || delay.isZero() || delay.compareTo(DELAY_MAX) > 0) {
+            throw new IllegalArgumentException(
+                    "Cannot slow " + name + " by " + delay + ": use more than zero and at most " + DELAY_MAX);
+        }
+        if (link.isSlow()) {
+            throw new IllegalArgumentException(
+                    "Cannot slow " + name + ": it is slow already; release that fault first");
+        }
+        settle(); // what was sent before is not delayed
+        link.delay(delay);
+        return begin(name + " takes " + delay, () -> 0, () -> broker.cluster().endDelay(link));
     }
 
     /** Lets no client connect; those that are connected stay. With {@link #disconnectAll} it looks as if the broker were away. */

@@ -22,7 +22,7 @@ public final class NatsTestClock {
 
     NatsTestClock(ManualClock clock, TestBroker broker) {
         this.clock = clock;
-        this.settlement = new Settlement(broker);
+        this.settlement = new Settlement(broker.cluster());
     }
 
     /** The broker's time; it begins with the real time of its start. */

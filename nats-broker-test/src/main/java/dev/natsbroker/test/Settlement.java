@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 
 /**
  * Waits until a broker has done everything that was begun.
@@ -30,10 +31,10 @@ final class Settlement {
     /** What one thread says: how much it has moved, whether it waits for the disk, and when its next timer is due. */
     private record Word(long moved, boolean waiting, long untilDueNanos) {}
 
-    private final TestBroker broker;
+    private final TestCluster cluster;
 
-    Settlement(TestBroker broker) {
-        this.broker = broker;
+    Settlement(TestCluster cluster) {
+        this.cluster = cluster;
     }
 
     /**
@@ -43,13 +44,13 @@ final class Settlement {
      * @throws IllegalStateException if the broker has stopped, or a thread of it does not answer within half a minute
      */
     long await() {
-        if (broker.running().isEmpty()) {
+        if (cluster.running().isEmpty()) {
             throw new IllegalStateException("The broker has stopped: nothing will happen there any more");
         }
         long moved = -1;
         int quiet = 0;
         Word word = round();
-        while (quiet < QUIET_ROUNDS && !broker.running().isEmpty()) {
+        while (quiet < QUIET_ROUNDS && !cluster.running().isEmpty()) {
             quiet = word.moved() == moved && !word.waiting() ? quiet + 1 : 0;
             moved = word.moved();
             word = round();
@@ -59,7 +60,11 @@ final class Settlement {
 
     private Word round() {
         List<CompletableFuture<Word>> words = new ArrayList<>();
-        broker.running().forEach(server -> ask(server, words));
+        cluster.running().forEach(server -> ask(server, words));
+        if (cluster.hasNetwork()) {
+            ClusterNetwork network = cluster.network();
+            words.add(ask(network.loop(), network::moves));
+        }
         return words.stream()
                 .map(this::get)
                 .reduce(
@@ -72,7 +77,8 @@ final class Settlement {
 
     private static void ask(NatsBroker broker, List<CompletableFuture<Word>> words) {
         for (LoopContext loop : broker.view().loops()) {
-            words.add(ask(loop));
+            LoopCounters counters = loop.counters();
+            words.add(ask(loop, () -> counters.inMessages() + counters.outMessages()));
         }
         JetStreamView jetStream = broker.view().jetStream();
         if (jetStream != null) {
@@ -86,16 +92,11 @@ final class Settlement {
         }
     }
 
-    private static CompletableFuture<Word> ask(LoopContext loop) {
+    /** The loop answers after a look at its sockets: plain tasks that follow each other closely would all run before it reads again. */
+    private static CompletableFuture<Word> ask(LoopContext loop, LongSupplier moved) {
         return CompletableFuture.supplyAsync(
-                () -> {
-                    LoopCounters counters = loop.counters();
-                    return new Word(
-                            counters.inMessages() + counters.outMessages(),
-                            false,
-                            loop.timers().nextDelayNanos());
-                },
-                loop);
+                () -> new Word(moved.getAsLong(), false, loop.timers().nextDelayNanos()),
+                task -> loop.execute(() -> loop.executeNext(task)));
     }
 
     private Word get(CompletableFuture<Word> word) {

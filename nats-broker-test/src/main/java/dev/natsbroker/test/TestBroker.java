@@ -4,7 +4,6 @@ import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.runtime.ManualClock;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -37,13 +36,7 @@ final class TestBroker implements AutoCloseable {
 
     /** The servers that run now. */
     List<NatsBroker> running() {
-        List<NatsBroker> running = new ArrayList<>();
-        for (TestServer server : cluster.servers()) {
-            if (server.broker().isRunning()) {
-                running.add(server.broker());
-            }
-        }
-        return running;
+        return cluster.running();
     }
 
     /** Its servers. */

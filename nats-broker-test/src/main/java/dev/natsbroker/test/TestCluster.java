@@ -3,28 +3,31 @@ package dev.natsbroker.test;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
-import dev.natsbroker.broker.config.ServerUrl;
-import dev.natsbroker.broker.monitoring.ServersView;
+import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ManualClock;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** The servers of a test broker: one that stands alone, or several that are connected to each other. Numbers begin with 1. */
 final class TestCluster implements AutoCloseable {
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final Duration JOIN_MAX = Duration.ofSeconds(30);
     private static final String NAME = "nats";
 
     private final List<TestServer> servers;
+    private final @Nullable ClusterNetwork network;
+    /** Held from a change until the servers have followed it. */
+    private final ReentrantLock changing = new ReentrantLock();
 
-    private TestCluster(List<TestServer> servers) {
+    private TestCluster(List<TestServer> servers, @Nullable ClusterNetwork network) {
         this.servers = List.copyOf(servers);
+        this.network = network;
     }
 
     static TestCluster start(BrokerOptions options, int count, FaultPoints faultPoints, @Nullable ManualClock clock) {
@@ -32,25 +35,28 @@ final class TestCluster implements AutoCloseable {
             throw new IllegalArgumentException("Cannot start " + count + " servers: use 1 or more");
         }
         if (count == 1) {
-            return new TestCluster(List.of(TestServer.start(options, faultPoints, clock)));
+            return new TestCluster(List.of(TestServer.start(options, faultPoints, clock)), null);
         }
         List<TestServer> servers = new ArrayList<>();
+        ClusterNetwork network = new ClusterNetwork(count, clock == null ? BrokerClock.system() : clock);
         try {
             for (int number = 1; number <= count; number++) {
-                List<ServerUrl> routes = servers.stream().map(TestServer::route).toList();
-                servers.add(TestServer.start(member(options, number, routes), faultPoints, clock));
+                TestServer server = TestServer.start(member(options, number, network), faultPoints, clock);
+                servers.add(server);
+                network.locate(number, server.clusterPort());
             }
-            TestCluster cluster = new TestCluster(servers);
+            TestCluster cluster = new TestCluster(servers, network);
             cluster.awaitJoined();
             return cluster;
         } catch (RuntimeException e) {
             servers.forEach(TestServer::close);
+            network.close();
             throw e;
         }
     }
 
     /** The options of one server. Only the first has JetStream, and the port that was asked for. */
-    private static BrokerOptions member(BrokerOptions options, int number, List<ServerUrl> routes) {
+    private static BrokerOptions member(BrokerOptions options, int number, ClusterNetwork network) {
         String name = Objects.requireNonNullElse(options.identity().serverName(), NAME);
         BrokerOptionsBuilder member = options.toBuilder()
                 .serverName(name + "-" + number)
@@ -59,7 +65,8 @@ final class TestCluster implements AutoCloseable {
                         .host(EmbeddedSettings.LOCALHOST)
                         .port(-1)
                         .poolSize(-1)
-                        .routes(routes));
+                        .advertise(network.advertisedAddress())
+                        .routes(network.routesOf(number)));
         return number == 1
                 ? member.build()
                 : member.port(0).jetStream(js -> js.enabled(false)).build();
@@ -81,56 +88,143 @@ final class TestCluster implements AutoCloseable {
         return servers.get(number - 1);
     }
 
+    /** The servers that run now. */
+    List<NatsBroker> running() {
+        return servers.stream()
+                .map(TestServer::broker)
+                .filter(NatsBroker::isRunning)
+                .toList();
+    }
+
+    /** Whether there are several servers, and so a network. */
+    boolean hasNetwork() {
+        return network != null;
+    }
+
+    ClusterNetwork network() {
+        return Objects.requireNonNull(network);
+    }
+
+    /**
+     * The link between two servers.
+     *
+     * @throws IllegalArgumentException if there is none
+     */
+    ClusterLink link(int one, int other) {
+        if (server(one) == server(other)) {
+            throw new IllegalArgumentException(
+                    "Server " + one + " has no link to itself: use two different servers of 1 to " + servers.size());
+        }
+        return network().link(one, other);
+    }
+
+    /**
+     * The links of a server to all others.
+     *
+     * @throws IllegalArgumentException if there is no such server
+     */
+    List<ClusterLink> linksOf(int number) {
+        server(number);
+        return network().linksOf(number);
+    }
+
+    /** Cuts links, and returns when the servers have noticed. */
+    void cut(List<ClusterLink> links) {
+        change(() -> links.forEach(ClusterLink::cut));
+    }
+
+    /** Takes {@link #cut} back, and returns when the servers that can be connected are. */
+    void heal(List<ClusterLink> links) {
+        change(() -> links.forEach(ClusterLink::heal));
+    }
+
+    /** Makes a link fast again, and returns when its servers are connected: they may have given it up meanwhile. */
+    void endDelay(ClusterLink link) {
+        change(() -> link.delay(Duration.ZERO));
+    }
+
     /** Stops a server, and returns when the others have noticed. */
     void stop(int number) {
-        server(number).broker().stop();
-        awaitJoined();
+        change(() -> {
+            network().locate(number, ClusterLink.NOWHERE);
+            server(number).broker().stop();
+        });
     }
 
-    /** Starts a stopped server again, which lets no clients in yet, and returns when it is connected to all others. */
+    /** The same, but the server says nothing more to anybody. */
+    void kill(int number) {
+        change(() -> {
+            network().locate(number, ClusterLink.NOWHERE);
+            linksOf(number).forEach(ClusterLink::cut);
+            server(number).kill();
+            linksOf(number).forEach(ClusterLink::heal);
+        });
+    }
+
+    /** Starts a stopped server again, which lets no clients in yet, and returns when it is connected to all that it can reach. */
     void startAgain(int number) {
         TestServer server = server(number);
-        NatsBroker before = server.broker();
-        int port = before.port();
-        URI route = Objects.requireNonNull(before.clusterUri());
-        List<ServerUrl> others = servers.stream()
-                .filter(each -> each != server)
-                .map(TestServer::route)
-                .toList();
-        server.startAgain(before.options().toBuilder()
-                .port(port)
-                .cluster(cluster -> cluster.port(route.getPort()).routes(others))
-                .build());
-        awaitJoined();
+        change(() -> {
+            NatsBroker before = server.broker();
+            server.startAgain(before.options().toBuilder()
+                    .port(before.port())
+                    .cluster(cluster -> cluster.port(server.clusterPort()))
+                    .build());
+            network().locate(number, server.clusterPort());
+        });
     }
 
-    /** Waits until each running server is connected to all others that run, and to no others. */
+    private void change(Runnable change) {
+        changing.lock();
+        try {
+            change.run();
+            awaitJoined();
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    /** Waits until the running servers are connected wherever no link is cut, and nowhere else. */
     private void awaitJoined() {
         long end = System.nanoTime() + JOIN_MAX.toNanos();
-        while (!isJoined()) {
-            if (System.nanoTime() - end > 0 || Thread.currentThread().isInterrupted()) {
-                throw new IllegalStateException("The servers of the cluster are not connected to each other after "
-                        + JOIN_MAX + "; the broker's log says why");
+        try {
+            network().pairs().forEach(pair -> awaitJoined(pair, end));
+            if (!running().isEmpty()) {
+                new Settlement(this).await(); // they tell each other who listens
+            }
+        } finally {
+            network().pairs().forEach(pair -> pair.link().resumeDelay());
+        }
+    }
+
+    private void awaitJoined(ClusterNetwork.Pair pair, long endNanos) {
+        TestServer lower = server(pair.lower());
+        TestServer greater = server(pair.greater());
+        boolean isWanted = lower.broker().isRunning()
+                && greater.broker().isRunning()
+                && !pair.link().isCut();
+        while (lower.hasRouteTo(greater) != isWanted || greater.hasRouteTo(lower) != isWanted) {
+            if (System.nanoTime() - endNanos > 0 || Thread.currentThread().isInterrupted()) {
+                throw new IllegalStateException(
+                        "Servers " + pair.lower() + " and " + pair.greater() + " are " + (isWanted ? "not" : "still")
+                                + " connected to each other after " + JOIN_MAX + "; the broker's log says why");
+            }
+            pair.link().suspendDelay();
+            if (isWanted) {
+                greater.connectRoutesNow();
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }
     }
 
-    private boolean isJoined() {
-        List<NatsBroker> running = servers.stream()
-                .map(TestServer::broker)
-                .filter(NatsBroker::isRunning)
-                .toList();
-        return running.stream().allMatch(server -> routes(server) == running.size() - 1);
-    }
-
-    private static int routes(NatsBroker server) {
-        ServersView others = server.view().servers();
-        return others == null ? 0 : others.routes(false).size();
-    }
-
     @Override
     public void close() {
-        servers.forEach(TestServer::close);
+        try {
+            servers.forEach(TestServer::close);
+        } finally {
+            if (network != null) {
+                network.close();
+            }
+        }
     }
 }

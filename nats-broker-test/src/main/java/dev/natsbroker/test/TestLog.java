@@ -10,6 +10,7 @@ import java.net.URI;
  */
 final class TestLog implements ServerLog {
     private final ServerLog log;
+    private volatile boolean isKilled;
 
     TestLog() {
         this(new Slf4jLog());
@@ -33,7 +34,12 @@ final class TestLog implements ServerLog {
         return log.isEnabled(lowered(level));
     }
 
-    private static Level lowered(Level level) {
-        return level == Level.INFO ? Level.DEBUG : level;
+    /** What a killed server complains of while its threads end is no news for the test. */
+    void killed() {
+        isKilled = true;
+    }
+
+    private Level lowered(Level level) {
+        return level == Level.INFO || isKilled ? Level.DEBUG : level;
     }
 }

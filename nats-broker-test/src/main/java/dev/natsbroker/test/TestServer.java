@@ -3,15 +3,18 @@ package dev.natsbroker.test;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.NatsBrokerBuilder;
 import dev.natsbroker.broker.config.BrokerOptions;
-import dev.natsbroker.broker.config.ServerUrl;
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.runtime.ManualClock;
+import io.netty.channel.Channel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,9 @@ final class TestServer implements AutoCloseable {
     private final @Nullable ManualClock clock;
     private final @Nullable MemoryDisk memory;
     private final @Nullable Path folder;
+    private final Set<Channel> clients = ConcurrentHashMap.newKeySet();
+    private volatile TestLog log = new TestLog();
+    private volatile @Nullable DetachableDisk disk;
     private volatile NatsBroker broker;
     /** Whether clients are let in. */
     private volatile boolean isOpen = true;
@@ -51,10 +57,11 @@ final class TestServer implements AutoCloseable {
     }
 
     private NatsBroker run(BrokerOptions options) {
-        TestLog log = new TestLog();
         NatsBrokerBuilder builder = NatsBroker.builder()
                 .log(log)
                 .intercept((channel, client) -> {
+                    clients.add(channel);
+                    channel.closeFuture().addListener(closed -> clients.remove(channel));
                     if (isOpen) {
                         faultPoints.ofChannels().accepted(channel, client);
                     } else {
@@ -65,9 +72,11 @@ final class TestServer implements AutoCloseable {
         if (clock != null) {
             builder.clock(clock);
         }
-        if (memory != null) {
-            builder.disk(memory);
-        }
+        Disk store = memory == null ? Disk.system() : memory;
+        // Only servers of a cluster are killed. The others keep the system's own disk, on which a store is locked.
+        DetachableDisk detachable = options.cluster().port() == 0 ? null : new DetachableDisk(store);
+        disk = detachable;
+        builder.disk(detachable == null ? store : detachable);
         NatsBroker started = builder.options(options).start();
         log.started(started.clientUri());
         return started;
@@ -86,10 +95,35 @@ final class TestServer implements AutoCloseable {
         return broker;
     }
 
-    /** Where the other servers of the cluster reach this one. */
-    ServerUrl route() {
-        URI uri = Objects.requireNonNull(broker.clusterUri());
-        return ServerUrl.parse(uri.toString());
+    /** The port for the other servers of the cluster. */
+    int clusterPort() {
+        return Objects.requireNonNull(broker.clusterUri()).getPort();
+    }
+
+    /** Whether it has a route to {@code other}. */
+    boolean hasRouteTo(TestServer other) {
+        ServersView others = broker.view().servers();
+        return broker.isRunning()
+                && others != null
+                && others.routes(false).stream()
+                        .anyMatch(route -> route.connection().serverId().equals(other.broker.serverId()));
+    }
+
+    /** Ends the pauses between its attempts to connect, which in virtual time would last until the test moves the clock. */
+    void connectRoutesNow() {
+        ServersView others = broker.view().servers();
+        if (broker.isRunning() && others != null) {
+            others.connectRoutesNow();
+        }
+    }
+
+    /** Stops the server without a word to its clients, and without another write to its store. */
+    void kill() {
+        isOpen = false;
+        log.killed();
+        clients.forEach(channel -> channel.close().awaitUninterruptibly());
+        Objects.requireNonNull(disk).detach();
+        broker.stop();
     }
 
     /**
@@ -99,6 +133,7 @@ final class TestServer implements AutoCloseable {
      */
     void startAgain(BrokerOptions options) {
         isOpen = false;
+        log = new TestLog();
         broker = run(options);
     }
 

@@ -291,6 +291,13 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
     }
 
     @Override
+    public void connectRoutesNow() {
+        if (routes != null) {
+            routes.routes().connectNow();
+        }
+    }
+
+    @Override
     public List<LeafFigures> leafNodes(boolean withSubscriptions) {
         return leafNodes == null ? List.of() : leafNodes.nodes().figures(withSubscriptions);
     }

@@ -33,6 +33,9 @@ public interface ServersView {
      */
     List<RouteFigures> routes(boolean withSubscriptions);
 
+    /** Tries the configured routes that are down without waiting for the end of their pauses: for tests whose clock stands still. */
+    void connectRoutesNow();
+
     /**
      * The leaf node connections.
      *

@@ -377,6 +377,13 @@ public final class Routes {
                 request -> add(request, null, Integer.MAX_VALUE).dialer().start(0)));
     }
 
+    /** Ends the pauses before the next attempts to reach the servers that the configuration names. Any thread. */
+    public void connectNow() {
+        owner.run(() -> List.copyOf(dialers).stream()
+                .filter(dialer -> dialer.request().isConfigured())
+                .forEach(dialer -> dialer.dialer().hurry()));
+    }
+
     private RouteDialer add(RouteRequest request, @Nullable String serverId, int attemptsMax) {
         RouteDialer added = new RouteDialer(this, request, serverId, attemptsMax);
         dialers.add(added);

@@ -1,0 +1,90 @@
+package dev.natsbroker.test;
+
+import dev.natsbroker.broker.runtime.Timers;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.util.ArrayDeque;
+import java.util.Queue;
+
+/** One direction of a connection over a {@link ClusterLink}: passes bytes on in order, after the link's delay. Owned by the link's event loop. */
+final class LinkDirection extends ChannelInboundHandlerAdapter {
+    /** What a network holds is limited; beyond it the sender feels the back-pressure. */
+    private static final long UNDER_WAY_BYTES_MAX = 16 << 20;
+
+    private record Held(ByteBuf bytes, Timers.Timer timer) {}
+
+    private final ClusterLink link;
+    private final Timers timers;
+    private final Channel from;
+    private final Channel to;
+    private final Queue<Held> held = new ArrayDeque<>();
+    private long underWayBytes;
+
+    LinkDirection(ClusterLink link, Timers timers, Channel from, Channel to) {
+        this.link = link;
+        this.timers = timers;
+        this.from = from;
+        this.to = to;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        ByteBuf bytes = (ByteBuf) message;
+        count(bytes.readableBytes());
+        long delay = link.delayNanos();
+        if (delay == 0) {
+            pass(bytes);
+        } else {
+            held.add(new Held(bytes, timers.after(delay, this::passOldest)));
+        }
+    }
+
+    private void passOldest() {
+        Held oldest = held.remove();
+        timers.cancel(oldest.timer());
+        pass(oldest.bytes());
+    }
+
+    /** Passes on at once what waits for its time. */
+    void passHeld() {
+        while (!held.isEmpty()) {
+            passOldest();
+        }
+    }
+
+    private void pass(ByteBuf bytes) {
+        int length = bytes.readableBytes();
+        to.writeAndFlush(bytes).addListener(written -> count(-length));
+    }
+
+    private void count(int bytes) {
+        link.noteMove();
+        underWayBytes += bytes;
+        from.config().setAutoRead(underWayBytes < UNDER_WAY_BYTES_MAX);
+    }
+
+    /** Ends the connection; what is under way is lost. */
+    void cut() {
+        to.close();
+        from.close();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        // Passing it on would let it arrive before its time.
+        for (Held lost = held.poll(); lost != null; lost = held.poll()) {
+            timers.cancel(lost.timer());
+            lost.bytes().release();
+        }
+        to.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        context.close(); // the servers tell of a connection that has ended
+    }
+}
