@@ -73,8 +73,9 @@ final class TestServer implements AutoCloseable {
             builder.clock(clock);
         }
         Disk store = memory == null ? Disk.system() : memory;
-        // Only servers of a cluster are killed. The others keep the system's own disk, on which a store is locked.
-        DetachableDisk detachable = options.cluster().port() == 0 ? null : new DetachableDisk(store);
+// A directory of the configuration may be shared, and is locked only on the system's own disk.
+boolean isOwnStore = memory != null || folder != null;
+DetachableDisk detachable = isOwnStore && options.cluster().port() != 0 ? new DetachableDisk(store) : null;
         disk = detachable;
         builder.disk(detachable == null ? store : detachable);
         NatsBroker started = builder.options(options).start();
@@ -122,7 +123,8 @@ final class TestServer implements AutoCloseable {
         isOpen = false;
         log.killed();
         clients.forEach(channel -> channel.close().awaitUninterruptibly());
-        Objects.requireNonNull(disk).detach();
+        DetachableDisk detachable = disk;
+if (detachable != null) { detachable.detach(); }
         broker.stop();
     }
 
