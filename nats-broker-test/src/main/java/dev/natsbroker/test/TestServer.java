@@ -73,9 +73,9 @@ final class TestServer implements AutoCloseable {
             builder.clock(clock);
         }
         Disk store = memory == null ? Disk.system() : memory;
-// A directory of the configuration may be shared, and is locked only on the system's own disk.
-boolean isOwnStore = memory != null || folder != null;
-DetachableDisk detachable = isOwnStore && options.cluster().port() != 0 ? new DetachableDisk(store) : null;
+        // A directory of the configuration may be shared, and is locked only on the system's own disk.
+        boolean isOwnStore = memory != null || folder != null;
+        DetachableDisk detachable = isOwnStore && options.cluster().port() != 0 ? new DetachableDisk(store) : null;
         disk = detachable;
         builder.disk(detachable == null ? store : detachable);
         NatsBroker started = builder.options(options).start();
@@ -124,7 +124,9 @@ DetachableDisk detachable = isOwnStore && options.cluster().port() != 0 ? new De
         log.killed();
         clients.forEach(channel -> channel.close().awaitUninterruptibly());
         DetachableDisk detachable = disk;
-if (detachable != null) { detachable.detach(); }
+        if (detachable != null) {
+            detachable.detach();
+        }
         broker.stop();
     }
 

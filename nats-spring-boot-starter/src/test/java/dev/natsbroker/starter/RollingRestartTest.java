@@ -3,12 +3,12 @@ package dev.natsbroker.starter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.natsbroker.test.NatsAssertions;
 import dev.natsbroker.spring.annotation.JetStreamListener;
 import dev.natsbroker.spring.annotation.Subscribe;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.NatsOperations;
 import dev.natsbroker.test.EmbeddedNats;
+import dev.natsbroker.test.NatsAssertions;
 import dev.natsbroker.test.NatsFault;
 import dev.natsbroker.test.NatsFaults;
 import io.nats.client.Connection;
@@ -61,21 +61,24 @@ class RollingRestartTest {
             @Autowired NatsOperations nats,
             @Autowired JetStreamOperations jetStream,
             @Autowired Shop shop,
-            NatsFaults faults, NatsAssertions assertions) {
+            NatsFaults faults,
+            NatsAssertions assertions) {
         assertThat(connection.getServers()).hasSize(3);
 
         for (int server = 1; server <= 3; server++) {
-String stopped = faults.server(server).serverId();
-try (NatsFault away = faults.stopServer(server)) {
-// What a client sends before it has seen the end of its socket is lost.
-await().atMost(LONG).until(() -> !connection.getServerInfo().getServerId().equals(stopped) && connection.getStatus() == Connection.Status.CONNECTED);
+            String stopped = faults.server(server).serverId();
+            try (NatsFault away = faults.stopServer(server)) {
+                // What a client sends before it has seen the end of its socket is lost.
+                await().atMost(LONG)
+                        .until(() -> !connection.getServerInfo().getServerId().equals(stopped)
+                                && connection.getStatus() == Connection.Status.CONNECTED);
                 assertThat(nats.request("price.tea", "tea", String.class))
                         .as("while %s", away)
                         .isEqualTo("tea costs 5");
             }
             jetStream.publish("orders.new", "order " + server);
-// A delivery that is lost with the next server would come again after later orders.
-assertions.awaitIdle(LONG);
+            // A delivery that is lost with the next server would come again after later orders.
+            assertions.awaitIdle(LONG);
         }
 
         await().atMost(LONG)
