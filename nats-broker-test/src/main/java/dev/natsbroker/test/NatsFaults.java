@@ -103,18 +103,19 @@ public final class NatsFaults {
     }
 
     private int close(Predicate<ClientSnapshot> which, CloseReason reason) {
-        int count = 0;
+        // Chosen first: a client may be at the next server before that one is looked at, and would be closed twice.
+        List<ClientConnection> chosen = new ArrayList<>();
         for (NatsBroker server : broker.running()) {
             for (ClientConnection connection : server.view().clients().open()) {
                 ClientSnapshot client = connection.snapshot(false);
                 if (client.account().equals(account) && which.test(client)) {
-                    connection.requestClose(reason);
-                    count++;
+                    chosen.add(connection);
                 }
             }
         }
+        chosen.forEach(connection -> connection.requestClose(reason));
         settlement.await();
-        return count;
+        return chosen.size();
     }
 
     private List<ClientSnapshot> clients() {

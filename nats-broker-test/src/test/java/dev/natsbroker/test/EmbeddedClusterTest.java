@@ -142,8 +142,9 @@ class EmbeddedClusterTest {
     @Test
     void shouldBreakThingsOnAllServers(NatsBroker broker, NatsFaults faults) throws Exception {
         try (Connection first = connect(broker, "one")) {
-            faults.stopServer(1).release();
-            awaitResubscribed(first);
+            NatsFault away = faults.stopServer(1);
+            awaitResubscribed(first); // before the first server is back, or the client may return to it
+            away.release();
             try (Connection second = connect(broker, "two")) {
                 assertThat(server(second)).isNotEqualTo(server(first));
 
