@@ -111,8 +111,8 @@ final class ClientPublisher implements MessageOrigin {
             return false;
         }
         return startsWith(bytes, offset, length, SERVICE_REPLY)
-                || (length > JETSTREAM_ACK.length && startsWith(bytes, offset, length, JETSTREAM_ACK)
-                        || startsWith(bytes, offset, length, REPLICATION))
+                || (length > JETSTREAM_ACK.length && startsWith(bytes, offset, length, JETSTREAM_ACK))
+                || startsWith(bytes, offset, length, REPLICATION)
                 || (length > GATEWAY_REPLY.length && startsWith(bytes, offset, length, GATEWAY_REPLY));
     }
 

@@ -115,6 +115,17 @@ class PackageDependenciesTest {
     }
 
     @Test
+    void shouldUseRatisOnlyInItsAdapter() {
+        noClasses()
+                .that(resideOutside("replication.ratis"))
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("org.apache.ratis..")
+                .because("a server without a cluster loads nothing of it")
+                .check(ENGINE);
+    }
+
+    @Test
     void shouldUseReactorOnlyAtTheEdges() {
         noClasses()
                 .that(resideOutside("transport", "monitoring"))

@@ -64,10 +64,10 @@ public final class LogStore implements AutoCloseable {
         return note.vote();
     }
 
-    /** Makes a vote durable, unless one of a later term has overtaken it. */
+    /** Makes a vote durable, unless a later one has overtaken it. */
     public void vote(Vote vote) throws IOException {
         change(noteLock, () -> {
-            if (vote.term() >= vote().term() && !vote.equals(vote())) {
+            if (vote.isAfter(vote())) {
                 write(note.with(vote));
             }
         });

@@ -5,4 +5,9 @@ package dev.natsbroker.broker.replication.log;
  *
  * @param candidate for whom it has voted in that term; empty for nobody
  */
-public record Vote(long term, String candidate) {}
+public record Vote(long term, String candidate) {
+
+    boolean isAfter(Vote other) {
+        return term == other.term ? other.candidate.isEmpty() && !candidate.isEmpty() : term > other.term;
+    }
+}

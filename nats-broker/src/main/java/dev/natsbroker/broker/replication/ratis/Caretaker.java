@@ -141,10 +141,27 @@ final class Caretaker implements Engine.Keeper {
             report(cause);
         }
         stop();
+        if (cause instanceof DiskFullException) {
+            giveUpTail();
+        }
         boolean hasProgressed = seat.events.committed() != failedAtIndex;
         failedAtIndex = seat.events.committed();
         retryTicks = hasProgressed ? RETRY_TICKS_MIN : Math.min(2 * retryTicks, RETRY_TICKS_MAX);
         retryAfter(cause instanceof DamagedLogException ? 1 : retryTicks);
+    }
+
+    /** Even deleting a stream needs room in the log, so what is only kept for others goes. */
+    private void giveUpTail() {
+        LogStore full = store;
+        if (full == null) {
+            return;
+        }
+        try (LogStore reopened = directory.open(full.durable())) {
+            store = reopened;
+            reopened.forget(seat.dispensable(), 0);
+        } catch (IOException e) {
+            log.debug(seat.line("could not shorten its log: " + e));
+        }
     }
 
     private void report(Throwable cause) {

@@ -5,18 +5,21 @@ import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 
 /** Tells the owner what happens, one event at a time, on the thread that has found it out. Thread-safe. */
 final class Events {
     private static final long NO_TERM = -1;
 
     private final ReplicatedLog.Listener listener;
+    private final Consumer<RuntimeException> failures;
     private final ReentrantLock lock = new ReentrantLock();
     private final Queue<LogMark> unconfirmed = new ConcurrentLinkedQueue<>();
     private volatile long ledTerm = NO_TERM;
     private volatile long committed = LogMark.START.index();
 
-    Events(ReplicatedLog.Listener listener) {
+    Events(ReplicatedLog.Listener listener, Consumer<RuntimeException> failures) {
+        this.failures = failures;
         this.listener = listener;
     }
 
@@ -77,6 +80,8 @@ final class Events {
         lock.lock();
         try {
             event.run();
+        } catch (RuntimeException e) { // it would end a thread of Ratis without a word
+            failures.accept(e);
         } finally {
             lock.unlock();
         }

@@ -7,10 +7,12 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that is used of Ratis beyond its public API, which has no way to give it another log or to time its elections. All members are
@@ -26,6 +28,7 @@ final class RatisInternals {
     private static final Field STORAGE = field(STATE, "raftStorage");
     private static final Field MEMOIZED = field("util.MemoizedBase", "value");
     private static final Method SET_MEMBERS = method(STATE, "setRaftConf", LogEntryProto.class);
+    private static final Method SET_LEADER = method(STATE, "setLeader", RaftPeerId.class, Object.class);
     private static final Method START_AS_PEER = method(SERVER, "startAsPeer", RaftPeerRole.class);
     private static final Method UPDATE_COMMIT = method(SERVER, "submitUpdateCommitEvent");
     private static final Method TO_CANDIDATE = method(SERVER, "changeToCandidate", boolean.class);
@@ -68,6 +71,15 @@ final class RatisInternals {
         call(UPDATE_COMMIT, division);
     }
 
+    /** Ratis takes a trial vote that it grants for a sign of its leader's life, and would refuse a better candidate as long as a worse one tries. */
+    void forgetLeader() {
+        locked(() -> {
+            if (division.getInfo().isFollower()) {
+                call(SET_LEADER, get(STATE_OF_SERVER, division), null, "trial vote");
+            }
+        });
+    }
+
     void allowElections(boolean isAllowed) {
         call(PAUSE_ELECTIONS, get(ROLE_OF_SERVER, division), !isAllowed);
     }
@@ -104,7 +116,7 @@ final class RatisInternals {
         }
     }
 
-    private static void call(Method method, Object owner, Object... arguments) {
+    private static void call(Method method, Object owner, @Nullable Object... arguments) {
         try {
             method.invoke(owner, arguments);
         } catch (InvocationTargetException e) {

@@ -85,7 +85,9 @@ final class Reception implements PeerNetwork.Receiver {
 
     private void vote(RaftPeerId candidate, RequestVoteRequestProto request) throws IOException {
         RequestVoteReplyProto reply = engine.server.requestVote(request);
-        if (reply.getServerReply().getSuccess()) {
+        boolean isRepeatedTrial = request.getPreVote() && engine.info().getLeaderId() == null;
+        if (reply.getServerReply().getSuccess() && !isRepeatedTrial) {
+            engine.internals.forgetLeader();
             engine.elections.postpone();
         }
         engine.wire.send(Packet.Kind.VOTED, candidate, reply.toByteArray());

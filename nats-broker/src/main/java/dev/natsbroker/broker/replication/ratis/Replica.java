@@ -94,9 +94,7 @@ final class Replica implements ReplicatedLog {
 
     private void forget(Engine engine) {
         try {
-            engine.store.forget(
-                    Math.min(seat.checkpoint().index(), seat.events.committed()),
-                    engine.tuning().tailBytes());
+            engine.store.forget(seat.dispensable(), engine.tuning().tailBytes());
         } catch (IOException | RuntimeException e) {
             engine.fail(e);
         }

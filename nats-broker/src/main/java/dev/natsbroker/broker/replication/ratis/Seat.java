@@ -37,7 +37,8 @@ final class Seat {
     Seat(Host host, Membership membership, ReplicatedLog.Listener listener) {
         this.host = host;
         this.membership = membership;
-        this.events = new Events(listener);
+        this.events =
+                new Events(listener, e -> warnRarely("failed to pass on an event: " + e + ". Please report this"));
         this.topic = "raft-" + membership.group();
         this.roster = new Roster(Set.copyOf(membership.founders().keySet()), Set.of());
         this.checkpoint = new AtomicReference<>(membership.checkpoint());
@@ -66,6 +67,11 @@ final class Seat {
 
     void checkpointed(LogMark mark) {
         checkpoint.updateAndGet(before -> mark.index() > before.index() ? mark : before);
+    }
+
+    /** Up to which index the owner needs the log no more. */
+    long dispensable() {
+        return Math.min(checkpoint().index(), events.committed());
     }
 
     /** A line about this group. */

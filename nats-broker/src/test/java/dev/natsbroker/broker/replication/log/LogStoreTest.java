@@ -1,0 +1,176 @@
+package dev.natsbroker.broker.replication.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.natsbroker.broker.disk.SimulatedDisk;
+import dev.natsbroker.broker.replication.ForgottenException;
+import dev.natsbroker.broker.replication.LogMark;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class LogStoreTest {
+    private static final Path PATH = Path.of("/store/group");
+    private static final int SEEDS = Integer.getInteger("natsbroker.test.logSeeds", 60);
+
+    private SimulatedDisk disk = new SimulatedDisk(1);
+
+    private LogDirectory directory() {
+        return new LogDirectory(disk, PATH, "owner", 4000);
+    }
+
+    private LogStore create() throws IOException {
+        directory().create("one");
+        return open();
+    }
+
+    private LogStore open() throws IOException {
+        return directory().open(Long.MAX_VALUE);
+    }
+
+    private static Entry entry(long term, long index) {
+        Random random = new Random(term << 32 | index);
+        byte[] data = new byte[500 + random.nextInt(1500)];
+        random.nextBytes(data);
+        return new Entry(term, index, index % 7 == 0 ? Entry.MEMBERS : 0, ByteBuffer.wrap(data));
+    }
+
+    private static void append(LogStore store, long term, int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            store.append(entry(term, store.outline().last().index() + 1));
+        }
+        while (store.durable() < store.outline().last().index()) {
+            store.sync();
+        }
+    }
+
+    @Test
+    void shouldKeepWhatWasSyncedWheneverThePowerIsCut() throws IOException {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            disk = new SimulatedDisk(seed);
+            Random random = new Random(seed);
+            LogStore store = create();
+            try {
+                for (int life = 0; life < 4; life++) {
+                    store = liveUntilCrash(store, random);
+                }
+            } catch (IOException | RuntimeException | AssertionError e) {
+                throw new AssertionError("With seed " + seed, e);
+            }
+        }
+    }
+
+    private LogStore liveUntilCrash(LogStore store, Random random) throws IOException {
+        disk.takeImageAfter(random.nextInt(80), random.nextInt(4) > 0);
+        Outline before;
+        Vote voted;
+        do {
+            before = store.outline();
+            voted = store.vote();
+            change(store, random);
+        } while (!disk.isImageTaken());
+        disk = disk.image(true);
+        disk.offerUncached(random.nextBoolean());
+        LogStore recovered = open();
+        assertThat(recovered.vote()).isIn(voted, store.vote());
+        assertBetween(before, store.outline(), recovered);
+        return recovered;
+    }
+
+    private static void change(LogStore store, Random random) throws IOException {
+        Outline log = store.outline();
+        long any = random.nextLong(log.base().index(), log.last().index() + 1);
+        long term = Math.max(log.last().term(), store.vote().term());
+        switch (random.nextInt(12)) {
+            case 0, 1 -> store.vote(new Vote(term + 1, "somebody"));
+            case 2, 3 -> store.truncate(any + 1);
+            case 4 -> store.forget(any, 2000);
+            case 5 -> store.restartAfter(new Base(new LogMark(term + 1, any + 3), null));
+            case 6 -> store.settle(true);
+            default -> append(store, term, 1 + random.nextInt(5));
+        }
+    }
+
+    private static void assertBetween(Outline before, Outline after, LogStore recovered) throws IOException {
+        Outline found = recovered.outline();
+        Outline ofBase = found.base().equals(before.base()) ? before : after;
+        assertThat(found.base()).isEqualTo(ofBase.base());
+        for (long index = found.base().index() + 1; index <= found.last().index(); index++) {
+            LogMark mark = found.markAt(index);
+            assertThat(ofBase.contains(mark) || after.contains(mark)).isTrue();
+            assertThat(recovered.read(index, index, 1)).containsExactly(entry(mark.term(), index));
+        }
+        long keptAfter = after.last().index() - (before.contains(after.base().mark()) ? 0 : 1);
+        assertThat(found.last().index())
+                .isGreaterThanOrEqualTo(Math.min(before.last().index(), keptAfter));
+    }
+
+    @Test
+    void shouldNoticeAnyFileThatIsMissingCutOrChanged() throws IOException {
+        append(create(), 1, 12);
+        SimulatedDisk sound = disk;
+
+        for (Path path : sound.files(any -> true)) {
+            disk = sound.copy();
+            disk.delete(path);
+            assertDamaged(path);
+            disk = sound.copy();
+            disk.open(path).truncate(10);
+            assertDamaged(path);
+            disk = sound.copy();
+            disk.flipBit(path, 11, 0);
+            assertDamaged(path);
+        }
+    }
+
+    private void assertDamaged(Path path) {
+        assertThatThrownBy(this::open, path.toString()).isInstanceOf(DamagedLogException.class);
+    }
+
+    @Test
+    void shouldNotBelieveTheLogOfAnotherServer() throws IOException {
+        create().close();
+
+        assertThatThrownBy(() -> new LogDirectory(disk, PATH, "other", 4000).open(Long.MAX_VALUE))
+                .hasMessageEndingWith("is that of owner, not of other");
+    }
+
+    @Test
+    void shouldNeverTakeAVoteBack() throws IOException {
+        LogStore store = create();
+
+        store.vote(new Vote(2, "a"));
+        store.vote(new Vote(2, ""));
+        store.vote(new Vote(1, "b"));
+
+        assertThat(open().vote()).isEqualTo(new Vote(2, "a"));
+    }
+
+    @Test
+    void shouldNotBelieveThePageCacheAfterAFailedSync() throws IOException {
+        LogStore store = create();
+        append(store, 1, 1);
+
+        disk.failForce(1);
+        assertThatThrownBy(() -> append(store, 1, 1)).isInstanceOf(IOException.class);
+        assertThatThrownBy(store::sync).isInstanceOf(IOException.class);
+
+        assertThat(directory().open(store.durable()).durable()).isZero();
+    }
+
+    @Test
+    void shouldKeepATailAndTheMembersWhenItForgets() throws IOException {
+        LogStore store = create();
+        append(store, 1, 60);
+
+        store.forget(50, 10_000);
+
+        Base base = open().outline().base();
+        assertThat(base.index()).isBetween(20L, 45L);
+        assertThat(base.members()).isEqualTo(entry(1, base.index() / 7 * 7));
+        assertThatThrownBy(() -> open().read(base.index(), 59, 1)).isInstanceOf(ForgottenException.class);
+    }
+}

@@ -1,0 +1,35 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.broker.replication.CommittedBlocks;
+import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.log.Entry;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class BlocksTest {
+    private final List<Entry> log = new ArrayList<>(Blocks.split(1, 0, new byte[2 * Entry.BYTES_MAX + 1]));
+
+    private CommittedBlocks read(long committed) throws IOException {
+        return Blocks.read((from, to, bytesMax) -> List.of(log.get((int) from)), LogMark.START, committed, 1);
+    }
+
+    @Test
+    void shouldHoldBackABlockUntilItIsWhole() throws IOException {
+        assertThat(read(1)).isEqualTo(new CommittedBlocks(List.of(), LogMark.START));
+        assertThat(read(2).blocks()).extracting(ByteBuffer::remaining).containsExactly(2 * Entry.BYTES_MAX + 1);
+    }
+
+    @Test
+    void shouldSkipABlockThatItsTermDidNotComplete() throws IOException {
+        log.set(2, new Entry(2, 2, Entry.MEMBERS, ByteBuffer.allocate(0)));
+        log.addAll(Blocks.split(2, 3, new byte[5]));
+
+        assertThat(read(2)).isEqualTo(new CommittedBlocks(List.of(), new LogMark(2, 2)));
+        assertThat(read(3).blocks()).extracting(ByteBuffer::remaining).containsExactly(5);
+    }
+}

@@ -1,0 +1,122 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.broker.disk.SimulatedDisk;
+import dev.natsbroker.broker.replication.LogMark;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The seed chooses the faults; the threads add their own chance. */
+class RandomFaultsTest {
+    private static final int ROUNDS = Integer.getInteger("natsbroker.test.faultRounds", 12);
+
+    private final long seed = Long.getLong("natsbroker.test.seed", 1);
+    private final Random random = new Random(seed);
+    private final Map<String, CompletableFuture<LogMark>> proposed = new LinkedHashMap<>();
+    private TestGroup group;
+
+    @AfterEach
+    void close() {
+        group.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void shouldKeepEveryConfirmedBlockInOneOrder(int size, @TempDir Path directory) {
+        group = new TestGroup(directory, size);
+
+        for (int round = 0; round < ROUNDS; round++) {
+            proposeSome();
+            causeFault();
+            proposeSome();
+            group.commit("round");
+        }
+        group.network.heal();
+        long end = group.commit("round").index();
+        group.await(
+                "the end",
+                () -> group.members.stream()
+                        .allMatch(member -> member.log.status().committed() >= end));
+
+        List<String> blocks = proposalsOf(group.member(0));
+        proposed.values().removeIf(outcome -> outcome.join() == null);
+        assertThat(blocks).as("seed " + seed).doesNotHaveDuplicates();
+        assertThat(new HashSet<>(blocks).containsAll(proposed.keySet()))
+                .as("seed " + seed)
+                .isTrue();
+        for (TestMember member : group.members) {
+            assertThat(proposalsOf(member)).as("seed " + seed).isEqualTo(blocks);
+            assertThat(member.lines)
+                    .as("seed " + seed)
+                    .allMatch(line -> line.contains("has admitted") || line.contains("second server"));
+        }
+    }
+
+    private static List<String> proposalsOf(TestMember member) {
+        return member.blocks().stream()
+                .filter(block -> !block.equals("round"))
+                .map(String::strip)
+                .toList();
+    }
+
+    private void proposeSome() {
+        for (int i = 0; i < 10; i++) {
+            for (TestMember member : group.members) {
+                String name = "block " + proposed.size();
+                proposed.put(name, member.propose(name + " ".repeat(random.nextInt(2000))));
+            }
+        }
+    }
+
+    private void causeFault() {
+        TestMember any = group.member(random.nextInt(group.members.size()));
+        String leader = group.leader().name;
+        switch (random.nextInt(9)) {
+            case 0 -> group.network.isolate(leader);
+            case 1 ->
+                group.network.isolate(
+                        leader, group.members.size() > 3 && !any.name.equals(leader) ? any.name : "nobody");
+            case 2 -> group.network.lose((from, to) -> to.equals(leader));
+            case 3 ->
+                group.network.lose((from, to) -> ThreadLocalRandom.current().nextInt(5) == 0);
+            case 4 -> group.leader().log.handOver(any.name);
+            case 5 -> cutPower(group.members);
+            case 6 -> cutPower(List.of(group.leader()));
+            case 7 -> replaceDisk(any);
+            default -> group.network.heal();
+        }
+    }
+
+    /** The replicas run on until they are closed, but nobody hears what they promise after their disks were copied. */
+    private void cutPower(List<TestMember> members) {
+        group.network.lose((from, to) -> true);
+        members.forEach(member -> member.disk = member.disk.image(true));
+        members.forEach(member -> member.log.close());
+        group.network.heal();
+        members.forEach(group::reopen);
+    }
+
+    private void replaceDisk(TestMember member) {
+        group.network.heal();
+        member.disk = new SimulatedDisk(random.nextLong());
+        group.reopen(member);
+        group.await("the admission", member::votes);
+        // Until both steps of the change are committed, the lost member still counts as a fault.
+        group.commit("round");
+        long index = group.commit("round").index();
+        group.await(
+                "its end",
+                () -> group.members.stream().allMatch(each -> each.log.status().committed() >= index));
+    }
+}
