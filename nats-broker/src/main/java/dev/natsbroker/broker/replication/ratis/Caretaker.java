@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.jspecify.annotations.Nullable;
 
@@ -177,7 +176,7 @@ final class Caretaker implements Engine.Keeper {
     }
 
     private void retryAfter(int ticks) {
-        seat.worker.schedule(this::retry, seat.host.tuning().nanos(ticks), TimeUnit.NANOSECONDS);
+        seat.worker.schedule(this::retry, seat.host.tuning().nanos(ticks));
     }
 
     private void retry() {

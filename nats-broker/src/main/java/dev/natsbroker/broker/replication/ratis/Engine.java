@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -94,6 +94,7 @@ final class Engine {
         internals.use(log, scratch);
         outline.members().values().forEach(internals::knowMembers);
         internals.allowElections(false);
+        internals.answerWithoutThread();
         syncer.start();
         server.start();
         internals.voteInAnyCase();
@@ -132,8 +133,12 @@ final class Engine {
         seat.worker.execute(() -> run(task));
     }
 
+    void execute(BooleanSupplier isQuick, Task task) {
+        seat.worker.execute(isQuick, () -> run(task));
+    }
+
     void schedule(Task task, long nanos) {
-        seat.worker.schedule(() -> run(task), nanos, TimeUnit.NANOSECONDS);
+        seat.worker.schedule(() -> run(task), nanos);
     }
 
     private void run(Task task) {

@@ -71,7 +71,7 @@ final class Feed {
         return new GroupStatus.Follower(Peers.serverOf(id()), Math.max(0, committed - matched()), silentNanos);
     }
 
-    void start() throws IOException {
+    void start() {
         sendEntries();
         if (isProbing) {
             sendHeartbeat();
@@ -91,22 +91,43 @@ final class Feed {
         }
     }
 
-    void sendEntries() throws IOException {
+    /** Sends what the window has room for. Never waits for the device. */
+    void sendEntries() {
+        for (Outline log = engine.store.outline(); maySend(log); ) {
+            List<Entry> entries = engine.store.recent(next, log.last().index(), REQUEST_BYTES);
+            if (entries.isEmpty()) {
+                engine.execute(this::sendOldEntries);
+                return;
+            }
+            sendNext(log, entries);
+        }
+    }
+
+    private void sendOldEntries() throws IOException {
         Outline log = engine.store.outline();
         try {
-            while (appender.isRunning() && !isProbing && next <= log.last().index() && unansweredBytes < WINDOW_BYTES) {
-                if (next <= log.base().index()) {
-                    throw new ForgottenException(log.base().index());
-                }
-                List<Entry> entries = engine.store.read(next, log.last().index(), REQUEST_BYTES);
-                Sent sent = new Sent(next, next + entries.size() - 1, send(log.markAt(next - 1), entries));
-                unanswered.add(sent);
-                unansweredBytes += sent.bytes();
-                next = sent.last() + 1;
+            if (maySend(log)) {
+                sendNext(log, engine.store.read(next, log.last().index(), REQUEST_BYTES));
+                sendEntries();
             }
         } catch (ForgottenException e) {
             probeAt(next);
         }
+    }
+
+    private boolean maySend(Outline log) {
+        return appender.isRunning()
+                && !isProbing
+                && log.knows(next - 1)
+                && log.knows(next)
+                && unansweredBytes < WINDOW_BYTES;
+    }
+
+    private void sendNext(Outline log, List<Entry> entries) {
+        Sent sent = new Sent(next, next + entries.size() - 1, send(log.markAt(next - 1), entries));
+        unanswered.add(sent);
+        unansweredBytes += sent.bytes();
+        next = sent.last() + 1;
     }
 
     /** Tells of a commit up to {@code index}, unless entries have taken the news along. */
@@ -138,7 +159,7 @@ final class Feed {
         return bytes;
     }
 
-    void answered(Appended answer) throws IOException {
+    void answered(Appended answer) {
         if (answer.leaderTerm() != term || !appender.isRunning()) {
             return;
         }
@@ -170,8 +191,10 @@ final class Feed {
         stuckTicks = 0;
         next = Math.max(next, index + 1);
         follower.updateMatchIndex(index);
-        if (index > engine.seat.events.committed() || !isVoter()) {
+        if (!isVoter()) {
             appender.getLeaderState().onFollowerSuccessAppendEntries(follower);
+        } else if (Math.min(index, engine.store.durable()) > engine.seat.events.committed()) {
+            engine.internals.updateCommit();
         }
         engine.leadership.tellSoon();
     }

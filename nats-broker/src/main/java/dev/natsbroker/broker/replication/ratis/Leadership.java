@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.replication.ratis;
 
-import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -61,7 +60,7 @@ final class Leadership {
     }
 
     /** Straight into the log: Ratis's way for clients knows no terms, and keeps a reply for each request. */
-    void propose(long term, byte[] block) throws IOException {
+    void propose(long term, byte[] block) {
         engine.internals.locked(() -> {
             if (events.leads(term) && engine.info().isLeader()) {
                 Blocks.split(term, engine.store.outline().last().index() + 1, block)
@@ -75,11 +74,24 @@ final class Leadership {
         engine.syncer.wake();
     }
 
-    void answered(RaftPeerId follower, Appended answer) throws IOException {
+    void answered(RaftPeerId follower, Appended answer) {
         for (Feed feed : feeds) {
             if (feed.id().equals(follower)) {
                 feed.answered(answer);
             }
+        }
+    }
+
+    /** This server's own entries are durable, which commits them if followers were quicker or are not needed. For any thread. */
+    void synced() {
+        boolean isAlone = true;
+        boolean isAwaited = false;
+        for (Feed feed : feeds) {
+            isAlone &= !feed.isVoter();
+            isAwaited |= feed.matched() > events.committed();
+        }
+        if (isAlone || isAwaited) {
+            engine.internals.updateCommit();
         }
     }
 
@@ -91,7 +103,7 @@ final class Leadership {
         }
     }
 
-    private void tell(long committed) throws IOException {
+    private void tell(long committed) {
         willTell.set(false);
         for (Feed feed : feeds) {
             feed.sendEntries();

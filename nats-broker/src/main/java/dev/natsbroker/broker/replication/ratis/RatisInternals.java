@@ -5,6 +5,8 @@ import dev.natsbroker.broker.runtime.ForeignLock;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -24,13 +26,15 @@ final class RatisInternals {
 
     private static final Field STATE_OF_SERVER = field(SERVER, "state");
     private static final Field ROLE_OF_SERVER = field(SERVER, "role");
+    private static final Field EXECUTOR = field(SERVER, "serverExecutor");
+    private static final Field LEADER = field("server.impl.RoleInfo", "leaderState");
     private static final Field LOG = field(STATE, "log");
     private static final Field STORAGE = field(STATE, "raftStorage");
     private static final Field MEMOIZED = field("util.MemoizedBase", "value");
     private static final Method SET_MEMBERS = method(STATE, "setRaftConf", LogEntryProto.class);
     private static final Method SET_LEADER = method(STATE, "setLeader", RaftPeerId.class, Object.class);
     private static final Method START_AS_PEER = method(SERVER, "startAsPeer", RaftPeerRole.class);
-    private static final Method UPDATE_COMMIT = method(SERVER, "submitUpdateCommitEvent");
+    private static final Method UPDATE_COMMIT = method("server.impl.LeaderStateImpl", "updateCommit");
     private static final Method TO_CANDIDATE = method(SERVER, "changeToCandidate", boolean.class);
     private static final Method TO_FOLLOWER =
             method(SERVER, "changeToFollowerAndPersistMetadata", long.class, boolean.class, Object.class);
@@ -66,9 +70,23 @@ final class RatisInternals {
         }
     }
 
-    /** Lets a leader look whether more is committed. */
+    /** Ratis would wake a thread of a pool for each answer to the leader. A pool that is shut down leaves that to its handler. */
+    void answerWithoutThread() {
+        ThreadPoolExecutor pool = (ThreadPoolExecutor) get(EXECUTOR, division);
+        pool.setRejectedExecutionHandler((task, unused) -> task.run());
+        pool.shutdown();
+    }
+
+    /** Lets a leader look whether more is committed, as its own thread would after it was woken. */
     void updateCommit() {
-        call(UPDATE_COMMIT, division);
+        if (division.getInfo().isLeader()) {
+            locked(() -> {
+                Object leader = ((AtomicReference<?>) get(LEADER, get(ROLE_OF_SERVER, division))).get();
+                if (leader != null) {
+                    call(UPDATE_COMMIT, leader);
+                }
+            });
+        }
     }
 
     /** Ratis takes a trial vote that it grants for a sign of its leader's life, and would refuse a better candidate as long as a worse one tries. */

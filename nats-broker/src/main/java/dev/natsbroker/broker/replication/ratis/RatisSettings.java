@@ -40,8 +40,6 @@ final class RatisSettings {
         RaftServerConfigKeys.setCloseThreshold(properties, NEVER); // a process that was paused goes on
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false); // would be a second sync for each commit
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false); // one thread appends
-        RaftServerConfigKeys.ThreadPool.setServerCached(properties, true);
-        RaftServerConfigKeys.ThreadPool.setServerSize(properties, 1); // answers keep their order
         return properties;
     }
 

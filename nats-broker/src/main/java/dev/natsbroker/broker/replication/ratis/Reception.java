@@ -7,6 +7,7 @@ import dev.natsbroker.broker.replication.log.DamagedLogException;
 import dev.natsbroker.broker.replication.log.Outline;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -41,8 +42,13 @@ final class Reception implements PeerNetwork.Receiver {
 
     private void dispatch(Packet.Kind kind, RaftPeerId from, ByteBuffer body) throws IOException {
         switch (kind) {
-            case APPEND -> pass(from, Append.read(body), this::append);
-            case APPENDED -> pass(from, Appended.read(body), engine.leadership::answered);
+            case APPEND -> pass(from, Append.read(body), this::onlyAdds, this::append);
+            case APPENDED ->
+                pass(
+                        from,
+                        Appended.read(body),
+                        answer -> answer.term() <= answer.leaderTerm(),
+                        engine.leadership::answered);
             case VOTE -> pass(from, RequestVoteRequestProto.parseFrom(body), this::vote);
             // Not by way of the worker, which may be waiting for the end of the election.
             case VOTED -> engine.ballots.answered(RequestVoteReplyProto.parseFrom(body));
@@ -58,6 +64,17 @@ final class Reception implements PeerNetwork.Receiver {
 
     private <T> void pass(RaftPeerId from, T content, Handler<T> handler) {
         engine.execute(() -> handler.handle(from, content));
+    }
+
+    private <T> void pass(RaftPeerId from, T content, Predicate<T> isQuick, Handler<T> handler) {
+        engine.execute(() -> isQuick.test(content), () -> handler.handle(from, content));
+    }
+
+    /** Then no vote is written, no entry dropped and no election ended. */
+    private boolean onlyAdds(Append request) {
+        return request.term() == engine.info().getCurrentTerm()
+                && engine.info().isFollower()
+                && request.previous().equals(engine.store.outline().last());
     }
 
     private void append(RaftPeerId leader, Append request) throws IOException {

@@ -41,7 +41,7 @@ final class Replica implements ReplicatedLog {
     public void propose(long term, byte[] block) {
         Engine engine = caretaker.engine();
         if (engine != null) {
-            engine.execute(() -> engine.succession.propose(term, block));
+            engine.execute(() -> seat.events.leads(term), () -> engine.succession.propose(term, block));
         }
     }
 

@@ -23,7 +23,7 @@ final class Seat {
     final String topic;
 
     /** Owns the engine. Waits for the device only for votes and for followers that are far behind. */
-    final ScheduledThreadPoolExecutor worker;
+    final Worker worker;
 
     /** Reads and deletes old entries. */
     final ScheduledThreadPoolExecutor background;
@@ -43,7 +43,7 @@ final class Seat {
         this.roster = new Roster(Set.copyOf(membership.founders().keySet()), Set.of());
         this.checkpoint = new AtomicReference<>(membership.checkpoint());
         this.warnings = new RareWarning(host.log());
-        this.worker = newExecutor("nats-raft");
+        this.worker = new Worker(newExecutor("nats-raft"));
         this.background = newExecutor("nats-raft-files");
     }
 

@@ -39,14 +39,19 @@ final class StoredRaftLog extends RaftLogBase {
         this.store = engine.store;
     }
 
+    /** Returns true only if Ratis has something to do: it would wake its thread that applies entries for each block. */
     @Override
     public boolean updateCommitIndex(long majorityIndex, long currentTerm, boolean isLeader) {
-        boolean hasRisen = Math.min(majorityIndex, getFlushIndex()) > getLastCommittedIndex()
-                && super.updateCommitIndex(majorityIndex, currentTerm, isLeader);
-        if (hasRisen) {
-            engine.seat.events.committed(getLastCommittedIndex());
+        long before = getLastCommittedIndex();
+        if (Math.min(majorityIndex, getFlushIndex()) <= before
+                || !super.updateCommitIndex(majorityIndex, currentTerm, isLeader)) {
+            return false;
         }
-        return hasRisen;
+        engine.seat.events.committed(getLastCommittedIndex());
+        if (isLeader) {
+            engine.leadership.tellSoon();
+        }
+        return store.outline().members().higherKey(before) != null;
     }
 
     /** Entries that are here already may still be on their way to the device, so the answer waits for them, too. */

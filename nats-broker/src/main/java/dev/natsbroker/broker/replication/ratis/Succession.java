@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.replication.ratis;
 
-import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Queue;
@@ -29,7 +28,7 @@ final class Succession {
         this.engine = engine;
     }
 
-    void propose(long term, byte[] block) throws IOException {
+    void propose(long term, byte[] block) {
         if (attempt == null) {
             engine.leadership.propose(term, block);
         } else {
@@ -37,7 +36,7 @@ final class Succession {
         }
     }
 
-    void handOver(String server, CompletableFuture<Void> done) throws IOException {
+    void handOver(String server, CompletableFuture<Void> done) {
         Feed successor = engine.leadership.voterOn(server).orElse(null);
         if (server.equals(engine.leader())) {
             done.complete(null);
@@ -63,12 +62,12 @@ final class Succession {
         engine.internals.stepDown();
     }
 
-    void tick() throws IOException {
+    void tick() {
         ticks++;
         advance();
     }
 
-    void advance() throws IOException {
+    void advance() {
         Attempt running = attempt;
         if (running == null) {
             return;
@@ -91,7 +90,7 @@ final class Succession {
         engine.wire.send(Packet.Kind.TAKE_OVER, successor.id(), request.build().toByteArray());
     }
 
-    private void end(Attempt ended) throws IOException {
+    private void end(Attempt ended) {
         attempt = null;
         for (Proposal proposal = held.poll(); proposal != null; proposal = held.poll()) {
             engine.leadership.propose(proposal.term(), proposal.block());

@@ -87,7 +87,7 @@ final class Syncer {
             waiters.remove().durable().complete(first.index());
         } else if (store.durable() < store.outline().last().index()) {
             store.sync();
-            engine.internals.updateCommit();
+            engine.leadership.synced();
         } else {
             LockSupport.parkNanos(settleNanos);
         }

@@ -3,7 +3,7 @@
  * peer network, the files of {@code replication.log} in place of its own, and the timers.
  *
  * <p>A {@code Replica} lasts from open to close. It has one {@code Engine} at a time, and starts another after a failure or a copied checkpoint.
- * Nearly everything belongs to the replica's worker thread; a second thread waits for the device, so that a slow disk delays no heartbeat.
+ * Nearly everything belongs to the replica's {@code Worker}; another thread waits for the device, so that a slow disk delays no heartbeat.
  */
 @NullMarked
 package dev.natsbroker.broker.replication.ratis;
