@@ -41,7 +41,7 @@ final class Replica implements ReplicatedLog {
     public void propose(long term, byte[] block) {
         Engine engine = caretaker.engine();
         if (engine != null) {
-            engine.execute(() -> engine.succession.propose(term, block));
+            engine.execute(() -> seat.events.leads(term), () -> engine.succession.propose(term, block));
         }
     }
 
@@ -94,9 +94,7 @@ final class Replica implements ReplicatedLog {
 
     private void forget(Engine engine) {
         try {
-            engine.store.forget(
-                    Math.min(seat.checkpoint().index(), seat.events.committed()),
-                    engine.tuning().tailBytes());
+            engine.store.forget(seat.dispensable(), engine.tuning().tailBytes());
         } catch (IOException | RuntimeException e) {
             engine.fail(e);
         }
