@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.replication;
 
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -8,6 +9,9 @@ import java.util.concurrent.CompletableFuture;
  * {@link #close} blocks. Futures complete on any thread.
  */
 public interface ReplicatedLog extends AutoCloseable {
+
+/** For so long after a leader has proposed a block that is confirmed, no other server leads, unless it hands over or steps down. */
+Duration LEASE = Duration.ofMillis(250);
 
     /** Receives the events of a log, one at a time and in their order, on any thread. Must not block. */
     interface Listener {

@@ -152,7 +152,13 @@ public final class ClusterMember implements MetaGroup.Listener {
         heartbeat.run();
     }
 
-    /** Called about once a second. */
+    /** A heartbeat has entered the roster. */
+void heard() {
+upkeep.enterServers();
+groups.noteLeaders();
+}
+
+/** Called about once a second. */
     void review(boolean isLeaving) {
         upkeep.review();
         groups.review();

@@ -134,7 +134,7 @@ public final class ClusterNode {
         usage = present.shares().count();
         beat(++ticks % USAGE_TICKS == 0 || !usage.equals(before) ? usage : null);
         present.shares().share();
-        present.upkeep().enterServers();
+        present.heard();
         if (ticks % 2 == 0) {
             present.review(presence == Heartbeat.Presence.LEAVING);
         }
@@ -202,7 +202,7 @@ public final class ClusterNode {
             beat(usage);
         }
         if (member != null) {
-            member.upkeep().enterServers();
+            member.heard();
         } else if (presence == Heartbeat.Presence.STAYING) {
             seek();
         }

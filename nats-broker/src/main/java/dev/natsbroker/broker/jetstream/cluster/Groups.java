@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.LongAdder;
 /** This server's replicas of the groups that the catalog names it in. Owned by the control lane, except where noted. */
 final class Groups {
 
-    private static final Duration QUORUM_LOST_AFTER = Duration.ofSeconds(10);
+    
     /** With less space than this streams refuse messages: deleting one needs space in the logs. */
     private static final long SPACE_BYTES_MIN = 64L << 20;
 
@@ -30,13 +30,14 @@ final class Groups {
 
         private final StreamGroup streams;
         private final Seat seat;
-        private long ledAt = cluster.pace().nanoTime();
+        private final LeaderWatch watch;
 
         private Joined(GroupRecord group) {
             String name = cluster.charter().id() + '-' + group.id();
             this.streams =
                     new StreamGroup(cluster.replicas(), cluster.hosting(), name, directoryOf(group.id()), times, this);
             this.seat = new Seat(cluster, identity, group, streams.replica());
+this.watch = new LeaderWatch(cluster, seat, streams);
         }
 
         StreamGroup streams() {
@@ -141,7 +142,7 @@ final class Groups {
 
     /** Called about once a second. */
     void review() {
-        joined.values().forEach(this::watchQuorum);
+        joined.values().forEach(group -> group.watch.review());
         if (!joined.isEmpty()) {
             ReplicaContext replicas = cluster.replicas();
             replicas.read(cluster.control(), () -> replicas.disk().usableBytes(cluster.directory()) < SPACE_BYTES_MIN)
@@ -160,32 +161,12 @@ final class Groups {
         joined.values().forEach(group -> group.streams.full(lacksSpace));
     }
 
-    private void watchQuorum(Joined group) {
-        GroupRecord record = group.seat.group();
-        if (cluster.roster().leaderOf(record.id()) != null) {
-            group.ledAt = cluster.pace().nanoTime();
-        } else if (cluster.pace().hasPassed(QUORUM_LOST_AFTER, group.ledAt)) {
-            group.ledAt = cluster.pace().nanoTime();
-            cluster.log()
-                    .warn("JetStream: group " + group.seat.status().group()
-                            + " has no leader, its streams wait: a majority of " + new TreeSet<>(record.servers())
-                            + " has to run and be connected");
-            group.streams.copies().forEach(copy -> tellQuorumLost(group, copy));
-        }
-    }
+    /** Called after each heartbeat of any server. */
+void noteLeaders() {
+joined.values().forEach(group -> group.watch.noteLeader());
+}
 
-    private void tellQuorumLost(Joined group, StreamCopy copy) {
-        StreamKey key = Home.keyOf(copy);
-        ClusterInfo servers = new ClusterInfos(cluster).ofGroup(key, group.seat, null);
-        ClusterParts.Advisories advisories = cluster.parts().advisories();
-        advisories.publish(key.account(), ClusterAdvisory.quorumLost(key, null, servers));
-        cluster.onControl(copy.ask(copy::consumers))
-                .thenAccept(consumers -> consumers.forEach(each -> advisories.publish(
-                        key.account(),
-                        ClusterAdvisory.quorumLost(key, each.definition().name(), servers))));
-    }
-
-    CompletableFuture<?> close() {
+CompletableFuture<?> close() {
         isClosed = true;
         joined.values().forEach(group -> leaving = CompletableFuture.allOf(leaving, group.seat.close()));
         return leaving;

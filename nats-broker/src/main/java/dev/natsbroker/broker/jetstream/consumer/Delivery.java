@@ -40,6 +40,7 @@ final class Delivery {
     private final RateLimit rateLimit = new RateLimit();
     private final ReplayPace pace;
     private final Alarm paceAlarm;
+private final Runnable onPaced;
     private final StoredMessage message = new StoredMessage();
     private int entry;
     private long nowNanos;
@@ -66,6 +67,7 @@ final class Delivery {
         this.push = push;
         this.writer = new DeliveryWriter(context, ackScope);
         this.pace = new ReplayPace(context);
+this.onPaced = onPaced;
         this.paceAlarm = new Alarm(context.timers, context.clock, onPaced);
         this.stalledUntilNanos = context.clock.nanoTime();
         configured();
@@ -97,7 +99,8 @@ final class Delivery {
         if (isPush ? !push.isOpen() : requests.isEmpty()) {
             return End.NO_RECEIVER;
         }
-        if (nowNanos - stalledUntilNanos < 0) {
+        // A leader that was paused or cut off must not deliver what has been acknowledged to the next one.
+if (nowNanos - stalledUntilNanos < 0 || !context.host.claimLease(onPaced)) {
             return End.PACED;
         }
         End end = run(isPush);

@@ -18,10 +18,10 @@ final class AccountOnLane implements StreamHost {
      * The replicas of a stream.
      *
      * @param count how many its configuration asks for, which chooses the tier of the account's limits
-     * @param exist whether other servers hold the stream
+     * @param storage this server's
      * @param servers who holds it
      */
-    record Replicas(int count, boolean exist, Supplier<@Nullable ClusterInfo> servers) {}
+    record Replicas(int count, StreamStorage storage, Supplier<@Nullable ClusterInfo> servers) {}
 
     private static final byte[] SID = {'0'};
 
@@ -120,8 +120,13 @@ final class AccountOnLane implements StreamHost {
 
     @Override
     public boolean isReplicated() {
-        return replicas.exist;
-    }
+        return replicas.storage.isReplicated();
+}
+
+@Override
+public boolean claimLease(Runnable retry) {
+return replicas.storage.claimLease(retry);
+}
 
     @Override
     public @Nullable ClusterInfo cluster() {

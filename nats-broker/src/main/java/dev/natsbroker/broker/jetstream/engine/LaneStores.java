@@ -157,17 +157,19 @@ final class LaneStores implements StreamStores {
             Supplier<@Nullable ClusterInfo> cluster) {
         StreamConfig config = definition.config();
         storage.begin(config);
-        AccountOnLane.Replicas replicas =
-                new AccountOnLane.Replicas(config.numReplicas(), storage.isReplicated(), cluster);
-        AccountOnLane host =
-                new AccountOnLane(account.core(), storage.lane(), server, limits, account.resources(), heap, replicas);
+        AccountOnLane host = hostOf(storage, account, config, cluster);
         Stream stream = new Stream(storage.shared(), host, config, definition.created(), storage.store());
         stream.ingest().batches(new StreamBatches(stream, batches));
         placed.put(stream, storage);
         return stream;
     }
 
-    StreamStorage storageOf(Stream stream) {
+    AccountOnLane hostOf(StreamStorage storage, JetStreamAccount account, StreamConfig config, Supplier<@Nullable ClusterInfo> cluster) {
+AccountOnLane.Replicas replicas = new AccountOnLane.Replicas(config.numReplicas(), storage, cluster);
+return new AccountOnLane(account.core(), storage.lane(), server, limits, account.resources(), heap, replicas);
+}
+
+StreamStorage storageOf(Stream stream) {
         StreamStorage storage = placed.get(stream);
         if (storage == null) {
             throw new JetStreamException(stream.storeFailure()); // it was deleted, or is being recovered

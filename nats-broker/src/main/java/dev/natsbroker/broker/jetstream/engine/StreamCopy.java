@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.engine;
 
+import dev.natsbroker.broker.jetstream.stream.ReplicaReader;
 import dev.natsbroker.broker.jetstream.model.ClusterInfo;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StorageType;
@@ -37,7 +38,8 @@ public final class StreamCopy {
     /** The consumers that the store does not keep, while the stream does not run. */
     private List<KeptConsumer> unstored = List.of();
 
-    private boolean isClosed;
+    private @Nullable ReplicaReader reader;
+private boolean isClosed;
 
     StreamCopy(LaneStores stores, StreamStorage storage, StreamDefinition definition) {
         this.stores = stores;
@@ -121,7 +123,8 @@ public final class StreamCopy {
 
     /** Starts the stream, and enters it in the registry of its account. */
     public StreamConsumers start(JetStreamAccount owner, Supplier<@Nullable ClusterInfo> cluster) {
-        StreamDefinition definition = definition();
+        stopReads();
+StreamDefinition definition = definition();
         StreamEntry made = new StreamEntry(owner, definition.config(), created);
         Stream stream = stores.place(storage, owner, definition, cluster);
         StreamConsumers consumers = new StreamConsumers(made, stream);
@@ -147,7 +150,22 @@ public final class StreamCopy {
         running = consumers;
     }
 
-    /** Whether a change is half done, which other replicas apply as a whole. */
+    /** Answers direct gets, unless the stream runs here. */
+public void startReads(JetStreamAccount owner, StreamConfig config) {
+if (running == null && reader == null) {
+reader = new ReplicaReader(storage.shared(), stores.hostOf(storage, owner, config, LaneStores.NO_CLUSTER), config, store());
+}
+}
+
+/** Ends what {@link #startReads} has begun. */
+public void stopReads() {
+if (reader != null) {
+reader.close();
+reader = null;
+}
+}
+
+/** Whether a change is half done, which other replicas apply as a whole. */
     public boolean isInMidChange() {
         return running != null && running.stream().purges().isRunning();
     }
@@ -167,6 +185,7 @@ public final class StreamCopy {
      */
     public void close(boolean isDeleted) {
         isClosed = true;
+stopReads();
         end(isDeleted ? StreamConsumers::deleteStream : StreamConsumers::resign);
     }
 

@@ -30,7 +30,12 @@ interface StreamStorage {
         return false;
     }
 
-    /** The position after the last entry of the log; 0 without one. */
+    /** See {@link dev.natsbroker.broker.jetstream.stream.core.StreamHost#claimLease}. */
+default boolean claimLease(Runnable retry) {
+return true;
+}
+
+/** The position after the last entry of the log; 0 without one. */
     default long logPosition() {
         return 0;
     }

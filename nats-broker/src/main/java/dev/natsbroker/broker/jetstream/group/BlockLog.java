@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.group;
 
+import dev.natsbroker.broker.replication.ReplicatedLog;
 import dev.natsbroker.broker.jetstream.journal.JournalFailedException;
 import dev.natsbroker.broker.jetstream.journal.JournalFigures;
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
@@ -48,7 +49,9 @@ final class BlockLog implements SharedLog {
     private @Nullable Term term;
     private long position;
     private long durable;
-    private boolean isDelaying;
+    private long leaseEndNanos;
+private long lastCommitNanos;
+private boolean isDelaying;
     private boolean isOverdue;
     private volatile boolean isFull;
     private volatile boolean hasFailed;
@@ -76,6 +79,7 @@ final class BlockLog implements SharedLog {
     /** Takes entries during a term; null ends that. */
     void lead(@Nullable Term present) {
         term = present;
+leaseEndNanos = pace.nanoTime();
     }
 
     /** Takes nothing more, and never proposes what was gathered. Thread-safe. */
@@ -140,12 +144,37 @@ final class BlockLog implements SharedLog {
                 : gathered.position(Block.HEADER_BYTES);
         isOverdue = false;
         term.propose(block).thenRun(() -> {
-            times.add(pace.nanoTime() - begun);
+            renewLease(begun);
             confirmed(end);
         });
     }
 
-    private void confirmed(long to) {
+    /** Where all commits take longer than a lease, consumers still have to deliver; one commit that a pause has held up extends nothing. */
+private void renewLease(long proposedAt) {
+long took = pace.nanoTime() - proposedAt;
+long usual = Math.min(took, lastCommitNanos);
+leaseEndNanos = proposedAt + Math.max(ReplicatedLog.LEASE.toNanos(), usual + usual / 4);
+lastCommitNanos = took;
+times.add(took);
+}
+
+@Override
+public boolean claimLease() {
+if (pace.nanoTime() - leaseEndNanos < 0) {
+return true;
+}
+if (!hasFailed && gathered.position() == Block.HEADER_BYTES) {
+probe();
+}
+return false;
+}
+
+/** Appends an entry that changes nothing. */
+void probe() {
+append(0, Block.PROBE, gathered.array(), 0, 0);
+}
+
+private void confirmed(long to) {
         durable = to;
         listener.durable(to);
     }

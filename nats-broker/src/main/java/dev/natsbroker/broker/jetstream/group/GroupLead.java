@@ -74,7 +74,7 @@ public final class GroupLead {
     /** Completes once a majority has confirmed that this server still leads. */
     public CompletableFuture<Boolean> confirm() {
         return act(0, () -> {
-            stores.fence(0);
+            stores.log().probe();
             return stores.committed();
         });
     }

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.jetstream.group;
 
+import java.util.stream.Collectors;
+import dev.natsbroker.broker.jetstream.store.file.Inventory;
 import dev.natsbroker.broker.disk.SideBySide;
 import dev.natsbroker.broker.jetstream.engine.AttachedLog;
 import dev.natsbroker.broker.jetstream.engine.StreamCopy;
@@ -31,14 +33,7 @@ import org.jspecify.annotations.Nullable;
 /** The stores of a group, from one load of a checkpoint until they are unloaded. Owned by the group's lane, except where noted. */
 final class GroupStores implements BlockLog.Listener {
 
-    /** What a manifest holds besides the folders. */
-    record Note(long position, long fence) {
-        static Note of(Manifest manifest) {
-            return manifest.note().length == 0
-                    ? new Note(0, 0)
-                    : Codec.decode(ByteBuffer.wrap(manifest.note()), Note.class);
-        }
-    }
+    
 
     private record Member(FileStreamStore store, StreamCopy copy) {}
 
@@ -67,24 +62,24 @@ final class GroupStores implements BlockLog.Listener {
             Lane lane,
             Replica replica,
             Path directory,
-            Note note,
-            CommitTimes times) {
+            GroupNote note, CommitTimes times) {
         this.context = context;
         this.lane = lane;
         this.replica = replica;
-        this.fence = note.fence;
-        this.log = new BlockLog(context.pace(), lane, note.position, times, this);
+        this.fence = note.fence();
+        this.log = new BlockLog(context.pace(), lane, note.position(), times, this);
         this.attached = hosting.attach(lane, log);
         this.folders = new StoreFolders(hosting.fileContext(log), directory);
     }
 
-    CompletableFuture<Void> open(List<String> names, boolean toleratesDamage) {
+    CompletableFuture<Void> open(Map<Long, Inventory> stores, boolean toleratesDamage) {
         log.tolerateDamage(toleratesDamage);
         return context.write(
                         lane,
-                        () -> folders.open(names, opened -> {
+                        () -> folders.open(stores, opened -> {
                             if (toleratesDamage) {
                                 StoreFolders.readAll(opened.store());
+opened.store().stocktaking().finish();
                             }
                             lane.execute(() -> add(opened));
                         }))
@@ -143,7 +138,7 @@ final class GroupStores implements BlockLog.Listener {
         Member member = null;
         while (block.next()) {
             switch (block.type()) {
-                case Block.CREATE -> {}
+                case Block.CREATE, Block.PROBE -> {}
                 case Block.DROP -> remove(block.asset(), false);
                 case Block.FENCE -> fence = block.asset();
                 default -> {
@@ -157,12 +152,15 @@ final class GroupStores implements BlockLog.Listener {
                 }
             }
         }
-        log.followed(block.position());
+        if (log.position() < highestStored && block.position() >= highestStored) {
+members.values().forEach(each -> each.store.stocktaking().finish());
+}
+log.followed(block.position());
     }
 
     /** Logs that the leader acts on this revision of the catalog. */
     void fence(long revision) {
-        fence = Math.max(fence, revision);
+        fence = revision;
         log.append(fence, Block.FENCE, NOTHING, 0, 0);
     }
 
@@ -226,7 +224,7 @@ final class GroupStores implements BlockLog.Listener {
                 .map(store -> store.checkpoint(log.position()))
                 .toList();
         List<FileStreamStore> leftOut = List.copyOf(dropped);
-        Note note = new Note(log.position(), fence);
+        GroupNote note = new GroupNote(log.position(), fence, stores.stream().collect(Collectors.toMap(FileStreamStore::assetId, store -> store.stocktaking().take())));
         return new ReplicaState.Capture(
                 members.keySet().stream().map(String::valueOf).toList(),
                 () -> Codec.encode(note),

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.group;
 
+import dev.natsbroker.broker.jetstream.store.file.Inventory;
 import dev.natsbroker.broker.disk.SideBySide;
 import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
 import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
@@ -32,19 +33,17 @@ record StoreFolders(FileStoreContext context, Path directory) {
     record Opened(FileStreamStore store, StreamDefinition definition) {}
 
     /** Opens stores side by side, and passes each to {@code found}, on any thread. */
-    void open(List<String> folders, Consumer<Opened> found) throws IOException {
-        SideBySide.run(
-                context.background(),
-                folders.stream()
-                        .<SideBySide.Work>map(folder -> () -> found.accept(open(folder)))
-                        .toList());
-    }
+    void open(Map<Long, Inventory> stores, Consumer<Opened> found) throws IOException {
+List<SideBySide.Work> works = new ArrayList<>();
+stores.forEach((number, inventory) -> works.add(() -> found.accept(open(directory.resolve(number.toString()), inventory))));
+SideBySide.run(context.background(), works);
+}
 
-    private Opened open(String folder) throws IOException {
-        try {
-            Path path = directory.resolve(Long.toString(Long.parseLong(folder)));
+private Opened open(Path path, Inventory inventory) throws IOException {
+try {
             FileStreamStore store = FileStreamStore.open(context, path, ConsumerStates.USUAL, true);
-            store.secure();
+            store.stocktaking().begin(inventory);
+store.secure();
             return new Opened(store, StreamDefinition.fromBytes(store.meta()));
         } catch (UnreadableStoreException | NoSuchFileException e) {
             throw new DamagedReplicaException(String.valueOf(e.getMessage()));

@@ -94,10 +94,11 @@ public final class StreamGroup implements ReplicaState {
 
     @Override
     public CompletableFuture<Void> load(Path directory, Manifest manifest, boolean toleratesDamage) {
-        GroupStores loading =
-                new GroupStores(context, hosting, lane, replica, directory, GroupStores.Note.of(manifest), times);
-        stores = loading;
-        return loading.open(manifest.folders(), toleratesDamage).thenRun(() -> tidy(loading));
+        return context.read(lane, () -> GroupNote.of(manifest)).thenCompose(note -> {
+GroupStores loading = new GroupStores(context, hosting, lane, replica, directory, note, times);
+stores = loading;
+return loading.open(note.stores(), toleratesDamage).thenRun(() -> tidy(loading));
+});
     }
 
     private void tidy(GroupStores loaded) {
@@ -109,7 +110,7 @@ public final class StreamGroup implements ReplicaState {
 
     @Override
     public void verify(Path directory, Manifest manifest) throws IOException {
-        new StoreFolders(hosting.fileContext(new Inspection()), directory).open(manifest.folders(), opened -> {
+        new StoreFolders(hosting.fileContext(new Inspection()), directory).open(GroupNote.of(manifest).stores(), opened -> {
             try (FileStreamStore store = opened.store()) {
                 StoreFolders.readAll(store);
             }

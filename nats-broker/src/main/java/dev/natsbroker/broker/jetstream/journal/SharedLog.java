@@ -21,7 +21,12 @@ public interface SharedLog extends CommandLog {
     /** Whether publishers should be slowed down, because the log or its checkpoints do not keep up. */
     boolean isOverloaded();
 
-    /** Includes {@code asset} in checkpoints. */
+    /** Whether it is sure that no other server has taken over the log. If not, it is worth asking again once {@link #position} is durable. */
+default boolean claimLease() {
+return true;
+}
+
+/** Includes {@code asset} in checkpoints. */
     void register(JournaledAsset asset);
 
     /**

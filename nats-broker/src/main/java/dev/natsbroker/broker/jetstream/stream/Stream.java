@@ -163,10 +163,7 @@ public final class Stream implements StreamContext, LaneReceiver {
         return commit.committed();
     }
 
-    /** Whether message {@code sequence}, which was found, may be shown: no crash can undo what that tells. */
-    public boolean isCommitted(long sequence) {
-        return commit.isCommitted(sequence);
-    }
+    
 
     /** What the API can ask of it. */
     public StreamOperations operations() {

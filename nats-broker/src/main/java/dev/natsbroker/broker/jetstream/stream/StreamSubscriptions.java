@@ -14,9 +14,9 @@ import java.util.concurrent.CompletableFuture;
 /** What a stream listens to: its subjects, and direct gets if it answers them. Owned by the lane. */
 final class StreamSubscriptions {
     /** All servers that can answer a direct get are one queue group. */
-    private static final String DIRECT_QUEUE = "_sys_";
+    static final String DIRECT_QUEUE = "_sys_";
 
-    private static final String DIRECT_PREFIX = "$JS.API.DIRECT.GET.";
+    static final String DIRECT_PREFIX = "$JS.API.DIRECT.GET.";
 
     /** What a subscription costs, in the units of {@link dev.natsbroker.broker.jetstream.store.Steps#step}. */
     private static final int COST = 4;

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.engine;
 
+import dev.natsbroker.broker.routing.RouterPublishers;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.AccountPublishers;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
@@ -97,9 +98,9 @@ final class EngineLife implements AutoCloseable {
         Random random = new Random(seed);
         int threads = shape.lanes() + 2;
         this.clientRouter = new Router(new DeliveryBatch(threads - 1, () -> {}), new Random(seed));
-        List<SimulatedPublishers> publishers = new ArrayList<>();
+        List<RouterPublishers> publishers = new ArrayList<>();
         for (int i = 0; i <= shape.lanes(); i++) {
-            publishers.add(new SimulatedPublishers(new Router(new DeliveryBatch(i, () -> {}), new Random(seed + i))));
+            publishers.add(new RouterPublishers(new Router(new DeliveryBatch(i, () -> {}), new Random(seed + i))));
         }
         JetStreamOptions options = JetStreamOptions.builder()
                 .enabled(true)
@@ -149,7 +150,7 @@ final class EngineLife implements AutoCloseable {
     }
 
     private final JetStream.Setup setup;
-    private final SimulatedPublishers ofControl;
+    private final RouterPublishers ofControl;
 
     private Executor runner() {
         return task -> {
@@ -401,25 +402,5 @@ final class EngineLife implements AutoCloseable {
         }
     }
 
-    /** The way of a lane to the client. */
-    private static final class SimulatedPublishers implements AccountPublishers {
-        private final Router router;
-
-        SimulatedPublishers(Router router) {
-            this.router = router;
-        }
-
-        @Override
-        public Publisher of(Account account) {
-            return new RoutedPublisher(router, account, () -> 0);
-        }
-
-        @Override
-        public void forget(Account account) {}
-
-        @Override
-        public void flush() {
-            router.batch().flush();
-        }
-    }
+    
 }

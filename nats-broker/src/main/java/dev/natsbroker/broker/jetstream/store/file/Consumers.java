@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
+import java.util.HashSet;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.DurableState;
@@ -79,7 +80,10 @@ final class Consumers {
     private final ConsumerStates states;
     private final Map<Integer, Entry> byId = new LinkedHashMap<>();
     private final TreeSet<String> deletedNames = new TreeSet<>();
-    private int nextId = 1;
+    /** The consumers whose files should have been there, unless the journal deletes them. */
+private final Set<Integer> missing = new HashSet<>();
+
+private int nextId = 1;
 
     Consumers(StreamCore core, JournalEntries entries, ConsumerStates states) {
         this.core = core;
@@ -133,7 +137,24 @@ final class Consumers {
         nextId = Math.max(nextId, atLeast);
     }
 
-    long highestPosition() {
+    List<Integer> ids() {
+return List.copyOf(byId.keySet());
+}
+
+/** Notes which of these consumers were not loaded from their own files. */
+void expect(List<Integer> ids) {
+missing.addAll(ids);
+byId.values().stream().filter(entry -> !entry.dirty).forEach(entry -> missing.remove(entry.id));
+}
+
+/** Whether any of them is missing; says so once. */
+boolean takeMissing() {
+boolean isAny = !missing.isEmpty();
+missing.clear();
+return isAny;
+}
+
+long highestPosition() {
         return byId.values().stream().mapToLong(entry -> entry.position).max().orElse(0);
     }
 
@@ -195,7 +216,10 @@ final class Consumers {
         Disk disk = core.context.disk();
         Path copy = core.files.consumerCopy(state);
         boolean wasThere = disk.exists(state);
-        FileFrame.putAside(disk, state);
+        if (wasThere) { // the copy is not forced, and may be older
+core.context.log().assetDamaged(problem);
+}
+FileFrame.putAside(disk, state);
         if (disk.exists(copy) && load(copy, true) == null) {
             core.damage.mended("A consumer is read from " + copy + ": " + problem);
         } else if (wasThere) {
@@ -227,6 +251,9 @@ final class Consumers {
     void replay(byte type, byte[] bytes, int offset, int length, long position) {
         int id = Bytes.getInt(bytes, offset);
         Entry entry = byId.get(id);
+if (type == JournalEntries.CONSUMER_DELETE) {
+missing.remove(id);
+}
         if (type == JournalEntries.CONSUMER_CREATE) {
             nextId(id + 1);
             if (entry == null) {

@@ -363,7 +363,12 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
         return consumers.recovered();
     }
 
-    /** Shares {@code cache} with the other streams of the lane, on which this is called. */
+    /** Finds out whether files have gone missing. */
+public Stocktaking stocktaking() {
+return new Stocktaking(core, consumers, remembered);
+}
+
+/** Shares {@code cache} with the other streams of the lane, on which this is called. */
     public void cache(ReadCache cache) {
         core.reader.cache(cache);
     }

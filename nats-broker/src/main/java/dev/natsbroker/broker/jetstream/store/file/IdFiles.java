@@ -67,7 +67,11 @@ final class IdFiles {
         this.damage = damage;
     }
 
-    /** Whether all ids are here that are remembered; else the messages tell more. */
+    List<String> fileNames() {
+return parts.entrySet().stream().map(part -> String.valueOf(files.ids(part.getKey(), part.getValue()).getFileName())).toList();
+}
+
+/** Whether all ids are here that are remembered; else the messages tell more. */
     boolean isComplete() {
         return complete;
     }

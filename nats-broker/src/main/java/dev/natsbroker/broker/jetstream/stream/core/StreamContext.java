@@ -1,23 +1,13 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
+import java.util.function.Consumer;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import java.util.List;
 
 /** A stream as its parts see it. Called on the lane. */
-public interface StreamContext {
-    /** The configuration in force. */
-    StreamConfig config();
-
-    /** What the streams of the lane share. */
-    StreamLane lane();
-
-    /** The account around the stream. */
-    StreamHost host();
-
-    /** The messages. */
-    StreamStore store();
+public interface StreamContext extends ReadableStream {
 
     /** The way of messages into the stream. */
     Intake ingest();
@@ -43,14 +33,25 @@ public interface StreamContext {
     /** The consumers. */
     List<StreamListener> listeners();
 
-    /** Up to where messages are durable and may be delivered. */
-    long committed();
+    @Override
+default boolean isCommitted() {
+return commit().isCommitted();
+}
+
+@Override
+default boolean isCommitted(long sequence) {
+return commit().isCommitted(sequence);
+}
+
+@Override
+default void whenDurable(Runnable answer, Consumer<ApiError> onFailure) {
+commit().whenDurable(answer, onFailure);
+}
 
     /** Whether a consumer needs messages on the subject: if not, a stream with interest retention does not store them. */
     boolean isWanted(byte[] subject, int offset, int length);
 
-    /** Whether the stream takes messages. */
-    boolean isActive();
+    
 
     /** Whether the stream has ended. */
     boolean isClosed();

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.stream.read;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
-import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
+import dev.natsbroker.broker.jetstream.stream.core.ReadableStream;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
 import dev.natsbroker.broker.json.GoJsonException;
@@ -33,13 +33,13 @@ public final class DirectGet {
     /** Tokens in front of the subject: {@code $JS.API.DIRECT.GET.<stream>}. */
     private static final int PREFIX_TOKENS = 5;
 
-    private final StreamContext stream;
+    private final ReadableStream stream;
     private final DirectReply replies;
     private final DirectGetBatch batches;
     private final StoredMessage stored = new StoredMessage();
     private final PublishHeaders headers = new PublishHeaders();
 
-    public DirectGet(StreamContext stream) {
+    public DirectGet(ReadableStream stream) {
         this.stream = stream;
         this.replies = new DirectReply(stream);
         this.batches = new DirectGetBatch(stream, replies);
@@ -80,11 +80,11 @@ public final class DirectGet {
     private void batch(MessageGetRequest request, Message message) {
         byte[] reply = replyOf(message);
         long last = stream.store().lastSequence();
-        if (stream.commit().isCommitted()
+        if (stream.isCommitted()
                 || stream.store().isFull()) { // then nobody knows when the rest will be durable
             batches.answer(request, Math.min(last, stream.committed()), reply);
         } else {
-            stream.commit().whenDurable(() -> batches.answer(request, last, reply), why -> notDurable(reply));
+            stream.whenDurable(() -> batches.answer(request, last, reply), why -> notDurable(reply));
         }
     }
 
@@ -187,23 +187,22 @@ public final class DirectGet {
     private void send(boolean found, boolean withoutHeaders, Message message) {
         if (!found) {
             notFound(message);
-        } else if (stream.commit().isCommitted(stored.sequence())) {
+        } else if (stream.isCommitted(stored.sequence())) {
             write(stored, withoutHeaders, message.buffer(), message.replyOffset(), message.replyLength());
         } else {
             byte[] reply = replyOf(message);
             StoredMessage copy = copyOf(stored);
-            stream.commit()
-                    .whenDurable(() -> write(copy, withoutHeaders, reply, 0, reply.length), why -> notDurable(reply));
+            stream.whenDurable(() -> write(copy, withoutHeaders, reply, 0, reply.length), why -> notDurable(reply));
         }
     }
 
     /** The message may have been deleted just now, which a crash could undo. */
     private void notFound(Message message) {
-        if (stream.commit().isCommitted()) {
+        if (stream.isCommitted()) {
             status(NOT_FOUND, message);
         } else {
             byte[] reply = replyOf(message);
-            stream.commit().whenDurable(() -> notFound(reply), why -> notDurable(reply));
+            stream.whenDurable(() -> notFound(reply), why -> notDurable(reply));
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream.read;
 
-import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
+import dev.natsbroker.broker.jetstream.stream.core.ReadableStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -20,12 +20,12 @@ final class DirectGetBatch {
         boolean step();
     }
 
-    private final StreamContext stream;
+    private final ReadableStream stream;
     private final DirectReply replies;
     private final Deque<Answer> answers = new ArrayDeque<>();
     private boolean isGoingOn;
 
-    DirectGetBatch(StreamContext stream, DirectReply replies) {
+    DirectGetBatch(ReadableStream stream, DirectReply replies) {
         this.stream = stream;
         this.replies = replies;
     }

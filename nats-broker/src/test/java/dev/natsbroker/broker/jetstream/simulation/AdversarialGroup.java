@@ -1,0 +1,266 @@
+package dev.natsbroker.broker.jetstream.simulation;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.nio.ByteBuffer;
+import dev.natsbroker.broker.replication.CommittedBlocks;
+import java.util.concurrent.CompletableFuture;
+import java.util.Deque;
+import dev.natsbroker.broker.replication.ForgottenException;
+import dev.natsbroker.broker.replication.GroupStatus;
+import java.util.HashMap;
+import java.io.IOException;
+import java.util.List;
+import dev.natsbroker.broker.replication.LogMark;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import dev.natsbroker.broker.replication.ReplicatedLog;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+/**
+ * A replicated log that keeps the promises of its port and no more. It commits late, ends terms at any moment, commits any prefix of what was on its
+ * way then, tells a leader late that it is none, and forgets all that a checkpoint allows.
+ */
+final class AdversarialGroup {
+
+    /** @param block null for the entry that begins a term */
+    private record Entry(long term, byte @Nullable [] block) {}
+
+    /** What a server's disk has of the log: the entries after {@code forgotten} up to {@code last}. */
+    private static final class Stored {
+        private long forgotten = -1;
+        private long last = -1;
+    }
+
+    private final World world;
+    private final Set<String> voters;
+    private final List<Entry> committed = new ArrayList<>();
+    private final Deque<byte[]> proposed = new ArrayDeque<>();
+    private final Map<String, Stored> disks = new HashMap<>();
+    private final Map<String, Member> members = new TreeMap<>();
+    private @Nullable Member leader;
+    private long term;
+private long committedAt;
+
+    AdversarialGroup(World world, Set<String> founders) {
+        this.world = world;
+        this.voters = new TreeSet<>(founders);
+        tick();
+    }
+
+    ReplicatedLog open(SimulatedServer server, ReplicatedLog.Listener listener) {
+        Member member = new Member(server, listener, disks.computeIfAbsent(server.name, name -> new Stored()));
+        members.put(server.name, member);
+        return member;
+    }
+
+    void wipe(String server) {
+        disks.remove(server);
+    }
+
+    private void tick() {
+        world.at(world.nanoTime() + world.random.nextLong(300_000_000), this::tick);
+        if (leader != null && !(leader.isEligible && hasQuorum(leader)) && world.random.nextInt(3) == 0) {
+            endTerm();
+        }
+        List<Member> candidates = members.values().stream().filter(this::mayLead).toList();
+        if (leader == null && !candidates.isEmpty() && world.hasPassed(ReplicatedLog.LEASE, committedAt)) {
+            elect(world.any(candidates));
+        }
+        commitNext();
+        members.values().forEach(this::inform);
+    }
+
+    private boolean mayLead(Member member) {
+        return member.isEligible && !member.believesItLeads && voters.contains(member.server.name) && member.stored.last == last() && hasQuorum(member);
+    }
+
+    private long last() {
+        return committed.size() - 1L;
+    }
+
+    private boolean reaches(Member one, Member other) {
+        return one.isAwake() && other.isAwake() && world.connects(one.server, other.server);
+    }
+
+    private List<Member> quorumOf(Member member) {
+        return members.values().stream().filter(other -> voters.contains(other.server.name) && reaches(member, other)).toList();
+    }
+
+    private boolean hasQuorum(Member member) {
+        return quorumOf(member).size() > voters.size() / 2;
+    }
+
+    /** Appends if a majority can take the entry: one that waits for a checkpoint cannot. */
+    private boolean append(Member from, byte @Nullable [] block) {
+        List<Member> able = quorumOf(from).stream().filter(other -> other.stored.last >= from.stored.forgotten).toList();
+        if (able.size() <= voters.size() / 2) {
+            quorumOf(from).stream().filter(other -> !able.contains(other)).forEach(other -> other.askForCheckpoint(from.stored.forgotten));
+            return false;
+        }
+        committed.add(new Entry(term, block));
+        from.stored.last = last();
+committedAt = world.nanoTime();
+        able.forEach(other -> other.stored.last = last());
+        return true;
+    }
+
+    private void elect(Member member) {
+        term++;
+        if (append(member, null)) {
+            leader = member;
+            member.believesItLeads = true;
+            member.known = last();
+            member.listener.leading(term, last());
+        }
+    }
+
+    void endTerm() {
+endTerm(world.random.nextInt(4) == 0);
+}
+
+private void endTerm(boolean tellsLate) {
+        Member old = leader;
+        if (old == null) {
+            return;
+        }
+        List<Member> holders = members.values().stream().filter(member -> member.stored.last == last()).toList();
+        for (int count = world.random.nextInt(proposed.size() + 1); count > 0; count--) {
+            committed.add(new Entry(term, proposed.remove()));
+        }
+        holders.forEach(member -> member.stored.last = last());
+        proposed.clear();
+        leader = null;
+        world.at(world.nanoTime() + (tellsLate ? world.random.nextLong(2_000_000_000L) : 0), () -> {
+            old.believesItLeads = false;
+            old.listener.deposed();
+        });
+    }
+
+    private void commitNext() {
+        if (leader != null && !proposed.isEmpty() && append(leader, proposed.peek())) {
+            proposed.remove();
+            leader.known = last();
+            leader.listener.confirmed(new LogMark(term, last()));
+            members.values().forEach(member -> world.at(world.soon(10), () -> inform(member)));
+            world.at(world.soon(10), this::commitNext);
+        }
+    }
+
+    private void inform(Member member) {
+        if (leader == null || member.believesItLeads || !reaches(leader, member)) {
+            return;
+        }
+        voters.addAll(leader.admitted);
+        voters.removeAll(leader.removed);
+        if (member.stored.last < leader.stored.forgotten) {
+            member.askForCheckpoint(leader.stored.forgotten);
+        } else if (member.known < last()) {
+            member.stored.last = last();
+            member.known = last();
+            member.listener.committed(last());
+        }
+    }
+
+    private final class Member implements ReplicatedLog {
+
+        private final SimulatedServer server;
+        private final Listener listener;
+        private final Stored stored;
+        private Set<String> admitted = Set.of();
+        private Set<String> removed = Set.of();
+        private long known = -1;
+        private long asked = -1;
+        private boolean isEligible;
+        private boolean believesItLeads;
+        private boolean isClosed;
+
+        Member(SimulatedServer server, Listener listener, Stored stored) {
+            this.server = server;
+            this.listener = listener;
+            this.stored = stored;
+        }
+
+        boolean isAwake() {
+            return !isClosed && server.isAlive() && !server.isPaused();
+        }
+
+        void askForCheckpoint(long index) {
+            if (index != asked) {
+                asked = index;
+                listener.needsCheckpoint(index);
+            }
+        }
+
+        @Override
+        public void propose(long itsTerm, byte[] block) {
+            if (leader == this && itsTerm == term && server.isAlive()) {
+                proposed.add(block);
+                world.at(world.soon(10), AdversarialGroup.this::commitNext);
+            }
+        }
+
+        @Override
+        public CompletableFuture<CommittedBlocks> read(LogMark after, int bytesMax) {
+            if (after.index() < stored.forgotten) {
+                return CompletableFuture.failedFuture(new ForgottenException(stored.forgotten));
+            }
+            if (known <= after.index()) {
+return CompletableFuture.completedFuture(new CommittedBlocks(List.of(), after));
+}
+int end = (int) Math.min(known, after.index() + 1 + world.random.nextInt(20));
+            List<ByteBuffer> blocks = committed.subList((int) after.index() + 1, end + 1).stream()
+                    .map(Entry::block).filter(Objects::nonNull).map(ByteBuffer::wrap).toList();
+            return CompletableFuture.completedFuture(new CommittedBlocks(blocks, new LogMark(committed.get(end).term, end)));
+        }
+
+        @Override
+        public void checkpointed(LogMark mark) {
+            if (server.isAlive()) {
+                stored.forgotten = Math.max(stored.forgotten, mark.index());
+                stored.last = Math.max(stored.last, mark.index());
+            }
+        }
+
+        @Override
+        public void eligible(boolean may) {
+            isEligible = may;
+        }
+
+        @Override
+        public CompletableFuture<Void> handOver(String name) {
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            world.at(world.soon(20), () -> {
+                if (leader == this && mayLead(members.get(name)) && world.random.nextInt(8) > 0) {
+                    endTerm(false); elect(members.get(name));
+                    done.complete(null);
+                } else {
+                    done.completeExceptionally(new IOException(name + " stays a follower"));
+                }
+            });
+            return done;
+        }
+
+        @Override
+        public void members(Set<String> servers, Set<String> leaving) {
+            admitted = servers;
+            removed = leaving;
+        }
+
+        @Override
+        public GroupStatus status() {
+            List<GroupStatus.Follower> followers = quorumOf(this).stream()
+                    .filter(other -> leader == this && other != this)
+                    .map(other -> new GroupStatus.Follower(other.server.name, last() - other.stored.last, 0))
+                    .toList();
+            return new GroupStatus(term, leader != null && reaches(this, leader) ? leader.server.name : null, known, Set.copyOf(voters), followers, null);
+        }
+
+        @Override
+        public void close() {
+            isClosed = true;
+        }
+    }
+}

@@ -1,0 +1,199 @@
+package dev.natsbroker.broker.jetstream.simulation;
+
+import java.util.ArrayList;
+import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
+import dev.natsbroker.broker.replication.Consensus;
+import dev.natsbroker.broker.disk.DiskFile;
+import java.time.Duration;
+import java.io.IOException;
+import tools.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Map;
+import java.nio.file.Path;
+import dev.natsbroker.broker.replication.ReplicatedLog;
+import dev.natsbroker.broker.disk.SimulatedDisk;
+import java.util.TreeMap;
+import java.io.UncheckedIOException;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** One history of three to five servers: a client works while faults happen, then everything heals and each replica is checked. */
+final class ClusterSimulation {
+
+    private static final int STEPS = 250;
+    /** The only server whose files are damaged or lost, so that this is always a minority. */
+    private static final String FRAGILE = "S2";
+
+    final World world;
+    final SimulatedClient client;
+
+    private final Map<String, AdversarialGroup> groups = new TreeMap<>();
+    private final List<Ledger> ledgers = new ArrayList<>();
+    private final int size;
+    private final boolean hasBadDisk;
+
+    ClusterSimulation(long seed) {
+        this.world = new World(seed);
+        this.client = new SimulatedClient(world);
+        this.size = world.any(List.of(3, 3, 4, 5));
+        this.hasBadDisk = world.random.nextBoolean();
+    }
+
+    /** Starts the servers, and waits until they have found each other. */
+    ClusterSimulation found() {
+        for (int i = 1; i <= size; i++) {
+            start("S" + i, new SimulatedDisk(world.random.nextLong()));
+            world.runFor(Duration.ofMillis(world.random.nextInt(world.any(List.of(10, 10, 3_000)))));
+        }
+        awaitHealth();
+        return this;
+    }
+
+    /** Returns how many messages were acknowledged. */
+    int run() {
+        found();
+        for (Ledger.Kind kind : Ledger.Kind.values()) {
+            ledgers.add(new Ledger(world, client, kind));
+            ledgers.get(kind.ordinal()).create(3);
+        }
+        for (int step = 0; step < STEPS; step++) {
+            world.any(ledgers).act();
+            world.runFor(Duration.ofMillis(world.random.nextInt(world.any(List.of(2, 20, 200)))));
+            if (world.random.nextInt(8) == 0) {
+                disturb(world.any(world.servers.values()), world.any(ledgers));
+            }
+        }
+        world.servers.values().forEach(server -> server.disk.failWrites(any -> false));
+        world.runFor(Duration.ofSeconds(4));
+        world.cutOff.clear();
+        awaitHealth();
+        ledgers.forEach(this::audit);
+        assertThat(world.faults).filteredOn(fault -> !hasBadDisk || !fault.startsWith(FRAGILE)).isEmpty();
+        assertThat(groups.keySet()).filteredOn(name -> name.endsWith("meta")).hasSize(1);
+        return ledgers.stream().mapToInt(Ledger::acknowledged).sum();
+    }
+
+    private void start(String name, SimulatedDisk disk) {
+        world.tell("start " + name);
+        SimulatedServer server = new SimulatedServer(world, name, disk);
+        world.servers.put(name, server);
+        Consensus consensus = new Consensus() {
+            @Override
+            public ReplicatedLog open(Membership membership, ReplicatedLog.Listener listener) {
+                return groups.computeIfAbsent(membership.group(), group -> new AdversarialGroup(world, membership.founders().keySet())).open(server, listener);
+            }
+
+            @Override
+            public void close() {}
+        };
+        try {
+            server.start(consensus, size, client::hear);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void disturb(SimulatedServer server, Ledger ledger) {
+        switch (world.random.nextInt(20)) {
+            case 0, 1, 2 -> crash(server);
+            case 3 -> List.copyOf(world.servers.values()).stream().filter(any -> world.random.nextInt(3) > 0).forEach(this::crash);
+            case 4 -> {
+                world.tell("stop " + server.name);
+                server.stop();
+                restartLater(server, false);
+            }
+            case 5 -> server.pausedUntil = world.nanoTime() + world.random.nextLong(Duration.ofSeconds(4).toNanos());
+            case 6, 7 -> {
+                world.tell("cut off " + server.name);
+                world.cutOff.add(server.name);
+                world.after(Duration.ofMillis(world.random.nextInt(4_000)), Runnable::run, () -> world.cutOff.remove(server.name));
+            }
+            case 8, 9, 10 -> world.any(groups.values()).endTerm();
+            case 11, 12 -> client.order("STREAM.LEADER.STEPDOWN." + ledger.kind, "");
+            case 13, 14, 15 -> client.order("STREAM.UPDATE." + ledger.kind, ledger.config(world.random.nextInt(hasBadDisk ? 3 : 1, size + 1)));
+            case 16 -> client.order("STREAM.PEER.REMOVE." + ledger.kind, "{'peer':'" + server.name + "'}");
+            case 17 -> client.order("STREAM.CANCEL_MOVE." + ledger.kind, "");
+            case 18 -> {
+                client.order("STREAM.DELETE.passing", "");
+                client.order("STREAM.CREATE.passing", "{'name':'passing','num_replicas':3}");
+            }
+            default -> world.servers.get(FRAGILE).disk.failWrites(file -> hasBadDisk && isOfReplica(file));
+        }
+    }
+
+    /** At once, or in the middle of what it writes next. */
+    private void crash(SimulatedServer server) {
+        if (server.isAlive()) {
+            world.tell("crash " + server.name);
+            boolean isPowerCut = world.random.nextBoolean();
+            server.disk.takeImageAfter(world.random.nextInt(40), isPowerCut);
+            if (world.random.nextBoolean()) {
+                server.kill();
+            }
+            restartLater(server, isPowerCut);
+        }
+    }
+
+    private void restartLater(SimulatedServer server, boolean isPowerCut) {
+        world.after(Duration.ofMillis(world.random.nextInt(2_000)), Runnable::run, () -> {
+            if (world.servers.get(server.name) == server) {
+                server.kill();
+                SimulatedDisk left = server.disk.image(isPowerCut);
+                start(server.name, hasBadDisk && server.name.equals(FRAGILE) ? damaged(left) : left);
+            }
+        });
+    }
+
+    private static boolean isOfReplica(Path file) {
+        return file.toString().contains("cluster") && !file.toString().contains("identity");
+    }
+
+    private SimulatedDisk damaged(SimulatedDisk disk) {
+        List<Path> files = disk.files(ClusterSimulation::isOfReplica);
+        if (files.isEmpty() || world.random.nextInt(4) == 0) {
+            world.tell("empty disk");
+            groups.values().forEach(group -> group.wipe(FRAGILE));
+            return new SimulatedDisk(world.random.nextLong());
+        }
+        Path path = world.any(files);
+        try (DiskFile file = disk.open(path)) {
+            int how = file.size() == 0 ? 0 : world.random.nextInt(3);
+            world.tell("damage " + how + " to " + path);
+            switch (how) {
+                case 0 -> disk.delete(path);
+                case 1 -> file.truncate(world.random.nextLong(file.size()));
+                default -> disk.flipRandomBit(path);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return disk;
+    }
+
+    private void awaitHealth() {
+        for (SimulatedServer server : world.servers.values()) {
+            ClusterFigures figures = server.figures();
+            for (int i = 0; figures.metaProblem() != null || !figures.streamProblems().isEmpty(); i++) {
+                assertThat(i).as("%s stays unwell: %s", server.name, figures.metaProblem() + " " + figures.streamProblems()).isLessThan(120);
+                world.runFor(Duration.ofMillis(500));
+                figures = server.figures();
+            }
+        }
+    }
+
+    private JsonNode serversOf(Ledger ledger) {
+        return client.insist("STREAM.INFO." + ledger.kind, "", info -> info.path("cluster").has("leader") && !info.path("cluster").has("desired")).path("cluster");
+    }
+
+    private void audit(Ledger ledger) {
+        List<String> followers = serversOf(ledger).path("replicas").findValuesAsString("name");
+        String ofLeader = ledger.audit();
+        for (String follower : followers) {
+            for (int i = 0; !serversOf(ledger).path("leader").asString().equals(follower); i++) {
+                assertThat(i).as("%s does not take over %s", follower, ledger.kind).isLessThan(200);
+                client.order("STREAM.LEADER.STEPDOWN." + ledger.kind, "{'placement':{'preferred':'" + follower + "'}}");
+                world.runFor(Duration.ofMillis(200));
+            }
+            assertThat(ledger.audit()).as("%s on %s", ledger.kind, follower).isEqualTo(ofLeader);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package dev.natsbroker.broker.jetstream.simulation;
+
+import java.time.Duration;
+import tools.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** More seeds: {@code -Dsimulation.first=1000 -Dsimulation.seeds=10000}. */
+class ClusterSimulationTest {
+
+    private static final int STORY_LINES = Integer.getInteger("simulation.lines", 60);
+
+    static LongStream seeds() {
+        long first = Long.getLong("simulation.first", 1);
+        return LongStream.range(first, first + Long.getLong("simulation.seeds", 40));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void shouldKeepWhatWasAcknowledgedOnEveryReplica(long seed) {
+        ClusterSimulation simulation = new ClusterSimulation(seed);
+        try {
+            simulation.run();
+        } catch (RuntimeException | AssertionError e) {
+            List<String> story = simulation.world.story;
+            throw new AssertionError("Seed " + seed + ":\n" + String.join("\n", story.subList(Math.max(0, story.size() - STORY_LINES), story.size())), e);
+        }
+    }
+
+    @Test
+    void shouldTellTheSameStoryForTheSameSeed() {
+        ClusterSimulation first = new ClusterSimulation(7);
+        ClusterSimulation second = new ClusterSimulation(7);
+
+        assertThat(first.run()).isGreaterThan(20).isEqualTo(second.run());
+        assertThat(first.world.story).isEqualTo(second.world.story);
+    }
+
+    @Test
+    void shouldAnswerDirectGetsFromAReplicaWhileThereIsNoLeader() {
+        ClusterSimulation cluster = new ClusterSimulation(1).found();
+        JsonNode created = cluster.client.insist("STREAM.CREATE.s", "{'name':'s','num_replicas':3,'allow_direct':true}", any -> true);
+        cluster.client.gather("s", "value", ack -> !ack.json().has("error"));
+        cluster.world.runFor(Duration.ofSeconds(2));
+
+        String follower = created.at("/cluster/replicas/0/name").asString();
+        cluster.world.servers.values().stream().filter(server -> !server.name.equals(follower)).forEach(SimulatedServer::kill);
+
+        assertThat(cluster.client.gather("$JS.API.DIRECT.GET.s.s", "", any -> true)).extracting(SimulatedClient.Heard::payload).containsExactly("value");
+    }
+}

@@ -1,0 +1,97 @@
+package dev.natsbroker.broker.jetstream.simulation;
+
+import java.util.ArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.time.Duration;
+import dev.natsbroker.broker.json.GoJson;
+import java.util.HashMap;
+import tools.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import dev.natsbroker.broker.message.OutboundMessage;
+import java.util.regex.Pattern;
+import java.util.function.Predicate;
+import java.nio.charset.StandardCharsets;
+import dev.natsbroker.broker.message.Message;
+
+/** A client whose messages reach all servers on one side of a partition. JSON is written with single quotes. */
+final class SimulatedClient {
+
+    /** An answer or a delivery. */
+    record Heard(String reply, String headers, String payload) {
+
+        JsonNode json() {
+            return GoJson.tree(payload.getBytes(StandardCharsets.UTF_8));
+        }
+
+        /** The sequence of an answer to a direct get; 0 for a status. */
+        long sequence() {
+            Matcher found = SEQUENCE.matcher(headers);
+            return found.find() ? Long.parseLong(found.group(1)) : 0;
+        }
+    }
+
+    private static final Pattern SEQUENCE = Pattern.compile("Nats-Sequence: (\\d+)");
+
+    private final World world;
+    private final Map<String, Consumer<Heard>> inboxes = new HashMap<>();
+
+    SimulatedClient(World world) {
+        this.world = world;
+    }
+
+    void hear(Message message) {
+        int body = message.bodyOffset();
+        inboxes.get(text(message, message.subjectOffset(), message.subjectLength())).accept(new Heard(
+                text(message, message.replyOffset(), message.replyLength()),
+                text(message, body, message.headersLength()),
+                text(message, body + message.headersLength(), message.bodyLength() - message.headersLength())));
+    }
+
+    private static String text(Message message, int offset, int length) {
+        return new String(message.buffer(), offset, length, StandardCharsets.UTF_8);
+    }
+
+    /** @param answers gets every answer, in the middle of the server's work */
+    void ask(String subject, List<String> headers, String body, Consumer<Heard> answers) {
+        String inbox = "_R." + inboxes.size();
+        inboxes.put(inbox, answers);
+        String block = headers.isEmpty() ? "" : "NATS/1.0\r\n" + String.join("\r\n", headers) + "\r\n\r\n";
+        OutboundMessage message = new OutboundMessage().to(bytes(subject)).reply(bytes(inbox), 0, inbox.length()).body(bytes(block), bytes(body.replace('\'', '"')));
+        boolean side = world.cutOff.contains(world.any(world.servers.keySet()));
+        world.servers.values().stream().filter(server -> server.isAlive() && world.cutOff.contains(server.name) == side).forEach(server -> server.publish(message));
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Sends a request to the API, and does not wait. */
+    void order(String name, String body) {
+        world.tell("client: " + name + " " + body);
+        ask("$JS.API." + name, List.of(), body, answer -> {});
+    }
+
+    /** Asks the API until an answer is as wanted. */
+    JsonNode insist(String name, String body, Predicate<JsonNode> isWanted) {
+        List<Heard> answers = gather("$JS.API." + name, body, answer -> !answer.json().has("error") && isWanted.test(answer.json()));
+        return answers.get(answers.size() - 1).json();
+    }
+
+    /** Asks until the answers to one request end as wanted. */
+    List<Heard> gather(String subject, String body, Predicate<Heard> isEnd) {
+        List<Heard> latest = List.of();
+        for (int attempt = 0; attempt < 60; attempt++) {
+            List<Heard> answers = new ArrayList<>();
+            AtomicBoolean hasEnded = new AtomicBoolean();
+            ask(subject, List.of(), body, answer -> hasEnded.set(answers.add(answer) && isEnd.test(answer)));
+            if (world.runUntil(Duration.ofSeconds(1), hasEnded::get)) {
+                return answers;
+            }
+            latest = answers;
+        }
+        throw new AssertionError("No fitting answer to " + subject + " " + body + " within a minute: " + latest);
+    }
+}

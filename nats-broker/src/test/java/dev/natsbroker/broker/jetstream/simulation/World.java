@@ -1,0 +1,88 @@
+package dev.natsbroker.broker.jetstream.simulation;
+
+import java.util.ArrayList;
+import java.util.function.BooleanSupplier;
+import java.util.Collection;
+import java.util.Comparator;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.List;
+import java.util.Map;
+import dev.natsbroker.broker.jetstream.peer.Pace;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+/** The time, the chance and the servers of a simulation. Everything that happens is an event in one queue. */
+final class World implements Pace {
+
+    private record Event(long atNanos, long number, Runnable task) {}
+
+    final Random random;
+    final Map<String, SimulatedServer> servers = new TreeMap<>();
+    /** These servers reach each other, and no others. */
+    final Set<String> cutOff = new TreeSet<>();
+
+    final List<String> story = new ArrayList<>();
+    final List<String> faults = new ArrayList<>();
+
+    private final Queue<Event> events = new PriorityQueue<>(Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::number));
+    private long now;
+    private long count;
+
+    World(long seed) {
+        this.random = new Random(seed * 0x9E3779B97F4A7C15L);
+    }
+
+    @Override
+    public long nanoTime() {
+        return now;
+    }
+
+    @Override
+    public void after(Duration delay, Executor owner, Runnable task) {
+        at(now + delay.toNanos(), () -> owner.execute(task));
+    }
+
+    void at(long nanos, Runnable task) {
+        events.add(new Event(Math.max(now, nanos), count++, task));
+    }
+
+    /** A time within about {@code millis}, and now and then much later. */
+    long soon(int millis) {
+        return now + random.nextLong(millis * (random.nextInt(50) == 0 ? 30_000_000L : 1_000_000L));
+    }
+
+    /** Returns whether the condition has come true in time. */
+    boolean runUntil(Duration limit, BooleanSupplier condition) {
+        long end = now + limit.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (events.isEmpty() || events.peek().atNanos > end) {
+                now = end;
+                return false;
+            }
+            Event next = events.remove();
+            now = next.atNanos;
+            next.task.run();
+        }
+        return true;
+    }
+
+    void runFor(Duration time) {
+        runUntil(time, () -> false);
+    }
+
+    boolean connects(SimulatedServer one, SimulatedServer other) {
+        return one.isAlive() && other.isAlive() && cutOff.contains(one.name) == cutOff.contains(other.name);
+    }
+
+    <T> T any(Collection<T> several) {
+        return List.copyOf(several).get(random.nextInt(several.size()));
+    }
+
+    void tell(String line) {
+        story.add(now / 1_000_000 + " " + line);
+    }
+}
