@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.replication.LogMark;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,9 +51,8 @@ class RandomFaultsTest {
         List<String> blocks = proposalsOf(group.member(0));
         proposed.values().removeIf(outcome -> outcome.join() == null);
         assertThat(blocks).as("seed " + seed).doesNotHaveDuplicates();
-        assertThat(new HashSet<>(blocks).containsAll(proposed.keySet()))
-                .as("seed " + seed)
-                .isTrue();
+        blocks.forEach(proposed::remove);
+        assertThat(proposed.keySet()).as("confirmed but lost with seed " + seed).isEmpty();
         for (TestMember member : group.members) {
             assertThat(proposalsOf(member)).as("seed " + seed).isEqualTo(blocks);
             assertThat(member.lines)
@@ -98,9 +96,10 @@ class RandomFaultsTest {
         }
     }
 
-    /** The replicas run on until they are closed, but nobody hears what they promise after their disks were copied. */
+    /** The replicas run on until they are closed, but nobody hears what they promise or confirm after their disks were copied. */
     private void cutPower(List<TestMember> members) {
         group.network.lose((from, to) -> true);
+        proposed.values().forEach(outcome -> outcome.complete(null));
         members.forEach(member -> member.disk = member.disk.image(true));
         members.forEach(member -> member.log.close());
         group.network.heal();
