@@ -24,6 +24,7 @@ import dev.natsbroker.broker.transport.EventLoops;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -204,6 +205,11 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
         return () -> changes.forEach(Runnable::run);
     }
 
+    /** See {@link RouteService#servers}. */
+    Set<String> routedServers(boolean withReplicas) {
+        return routes == null ? Set.of() : routes.servers(withReplicas);
+    }
+
     /** Tells the others that this server will end, so that they send no clients here. */
     void leave() {
         own = Addresses.NONE;
@@ -288,6 +294,13 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
     @Override
     public List<RouteFigures> routes(boolean withSubscriptions) {
         return routes == null ? List.of() : routes.routes().figures(withSubscriptions);
+    }
+
+    @Override
+    public void connectRoutesNow() {
+        if (routes != null) {
+            routes.routes().connectNow();
+        }
     }
 
     @Override
