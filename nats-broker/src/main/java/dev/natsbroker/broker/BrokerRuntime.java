@@ -474,6 +474,11 @@ final class BrokerRuntime implements BrokerView {
         return authenticator;
     }
 
+    @Nullable
+    AccountFinder accountFinder() {
+        return logins.finder();
+    }
+
     private @Nullable String clusterName() {
         ClusterService others = cluster;
         return others == null ? null : others.clusterName();

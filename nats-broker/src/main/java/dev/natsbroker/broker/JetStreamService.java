@@ -145,6 +145,11 @@ final class JetStreamService implements JetStreamView {
         JetStreamService service =
                 new JetStreamService(control, writer, engine, api, broker.accounts(), defaultStore, replication, node);
         service.apply(options);
+        if (node == null && engine.hasClusterData()) {
+            log.warn("JetStream: the store in " + own.dataDirectory()
+                    + " has belonged to a cluster. Its replicated streams are not served without"
+                    + " cluster, server_name and a system account in the configuration");
+        }
         NatsServerStore.warnIfPresent(own.dataDirectory(), disk, log);
         log.info("Took " + Durations.text(System.nanoTime() - begin) + " to start JetStream");
         return service;

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.cluster.ClusterParts;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.peer.Pace;
 import dev.natsbroker.broker.jetstream.peer.Surroundings;
+import dev.natsbroker.broker.jwt.AccountFinder;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.replication.network.SystemNetwork;
 import dev.natsbroker.broker.replication.ratis.RatisConsensus;
@@ -45,6 +46,7 @@ final class Replication implements AutoCloseable {
                 ClusterParts.CHECKPOINT_BYTES,
                 this::surroundings,
                 () -> broker.options().identity().tags(),
+                this::lookUp,
                 this::publish);
     }
 
@@ -73,6 +75,13 @@ final class Replication implements AutoCloseable {
                 .allMatch(remote -> remote.name().equals(own) || connected.contains(remote.name()));
         boolean isAlone = connected.isEmpty() && others.routedServers(false).isEmpty();
         return areAll && !isAlone ? Surroundings.Gateways.ALL_CONNECTED : Surroundings.Gateways.SOME_MISSING;
+    }
+
+    private void lookUp(String account) {
+        AccountFinder finder = broker.accountFinder();
+        if (finder != null) {
+            finder.find(account);
+        }
     }
 
     private void publish(@Nullable String accountName, Advisory advisory) {

@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param maxRequestBatch messages that one pull may ask for
  * @param duplicateWindow longest window in which a stream looks for duplicates
  * @param defaultMaxConsumers consumers of a stream that sets no limit of its own; 1000 by default
- * @param maxHaAssets replicated streams and consumers of this server; without effect on a lone server
+ * @param maxHaAssets replicated streams and consumers of this server; without effect, because streams share a few groups
  * @param batch what atomic batches may use
  */
 public record JetStreamLimitOptions(

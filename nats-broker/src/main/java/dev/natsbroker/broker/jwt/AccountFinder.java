@@ -102,6 +102,16 @@ public final class AccountFinder {
         return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
     }
 
+    /** Looks up an account that nobody has logged in to here, unless it is known. */
+    public void find(String account) {
+        Renewal ready = renewal;
+        if (ready != null
+                && ready.inForce().get() instanceof TokenAuthenticator present
+                && !present.knowsAccount(account)) {
+            find(account, present);
+        }
+    }
+
     /** Looks up an account; returns what decides then, which is {@code asking} if there is no such account. Never fails. */
     CompletionStage<TokenAuthenticator> find(String account, TokenAuthenticator asking) {
         Renewal ready = renewal;

@@ -6,7 +6,7 @@ import java.util.Base64;
 import java.util.Random;
 
 /** Signs the tokens of operator mode. In claims {@code '} stands for {@code "}. */
-final class Tokens {
+public final class Tokens {
     /** When they are signed, in seconds since 1970: long ago, for a server whose clock begins in 2026. */
     static final long SIGNED = 1_700_000_000L;
 
@@ -14,7 +14,7 @@ final class Tokens {
 
     private Tokens() {}
 
-    static NKey key(NKey.Type type) {
+    public static NKey key(NKey.Type type) {
         return NKey.generate(type, RANDOM);
     }
 
@@ -32,19 +32,19 @@ final class Tokens {
         return more.isEmpty() ? "" : "," + more;
     }
 
-    static String operator(NKey operator, String nats) {
+    public static String operator(NKey operator, String nats) {
         return sign(operator, operator.publicKey(), "operator", "", nats);
     }
 
     /** An account without limits. */
-    static String account(NKey operator, NKey account, String more, String nats) {
+    public static String account(NKey operator, NKey account, String more, String nats) {
         String limits =
                 "'limits':{'subs':-1,'data':-1,'payload':-1,'imports':-1,'exports':-1,'wildcards':true,'conn':-1,'leaf':-1}";
         return sign(operator, account.publicKey(), "account", more, limits + comma(nats));
     }
 
     /** A user without limits; the fields that {@code nats} has come after the usual ones and win. */
-    static String user(NKey issuer, NKey user, String more, String nats) {
+    public static String user(NKey issuer, NKey user, String more, String nats) {
         return sign(issuer, user.publicKey(), "user", more, "'subs':-1,'data':-1,'payload':-1" + comma(nats));
     }
 

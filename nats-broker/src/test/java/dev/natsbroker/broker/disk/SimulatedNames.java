@@ -3,7 +3,6 @@ package dev.natsbroker.broker.disk;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -102,21 +101,21 @@ final class SimulatedNames {
 
     void sync(Path directory) {
         List<Change> unsynced = new ArrayList<>();
-for (Change change : changes) {
-if (!change.directory().equals(directory)) {
-unsynced.add(change);
-continue;
-}
-if (change.file() == null && durable.get(change.path()) == DIRECTORY) {
-// What happened in it has nothing to do with a later directory of the same name.
-unsynced.removeIf(earlier -> earlier.path().startsWith(change.path()));
-durable.keySet().removeIf(below -> below.startsWith(change.path()));
-}
-change.applyTo(durable);
-}
-changes.clear();
-changes.addAll(unsynced);
-}
+        for (Change change : changes) {
+            if (!change.directory().equals(directory)) {
+                unsynced.add(change);
+                continue;
+            }
+            if (change.file() == null && durable.get(change.path()) == DIRECTORY) {
+                // What happened in it has nothing to do with a later directory of the same name.
+                unsynced.removeIf(earlier -> earlier.path().startsWith(change.path()));
+                durable.keySet().removeIf(below -> below.startsWith(change.path()));
+            }
+            change.applyTo(durable);
+        }
+        changes.clear();
+        changes.addAll(unsynced);
+    }
 
     /** The names after a loss of power, each change kept or not; files in a directory that is lost are lost too. */
     SimulatedNames afterCrash(Random random) {

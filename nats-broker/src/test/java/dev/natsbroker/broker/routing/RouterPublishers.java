@@ -3,6 +3,7 @@ package dev.natsbroker.broker.routing;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.AccountPublishers;
 import dev.natsbroker.broker.message.Publisher;
+
 /** The way of a simulated lane to the client. */
 public record RouterPublishers(Router router) implements AccountPublishers {
 

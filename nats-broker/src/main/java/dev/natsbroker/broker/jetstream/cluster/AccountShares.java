@@ -9,7 +9,9 @@ import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.meta.Tier;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.peer.Usage;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,9 +21,11 @@ import java.util.stream.Collectors;
 final class AccountShares {
 
     private static final int REPLICAS_MAX = 5;
+    private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(10);
 
     private final ClusterContext cluster;
     private final Groups groups;
+    private final Map<String, Long> lookedUpAt = new HashMap<>();
     private long followedMemoryBytes;
     private long followedFileBytes;
 
@@ -40,6 +44,9 @@ final class AccountShares {
                 if (consumers != null) {
                     byReplicas.merge(entry.config().numReplicas(), usageOf(entry, consumers), Usage::plus);
                 }
+            }
+            if (byReplicas.isEmpty() && account.core().connections() > 0) {
+                all.add(new Usage(account.name(), 1, 0, 0, 0)); // so that the meta leader gets to know the account
             }
             all.addAll(byReplicas.values());
         }
@@ -64,12 +71,23 @@ final class AccountShares {
         for (JetStreamAccount account : cluster.engine().accounts()) {
             List<Usage> usage = byAccount.getOrDefault(account.name(), List.of());
             AccountResources resources = account.resources();
-            int elsewhere =
-                    Math.max(0, usage.stream().mapToInt(Usage::consumers).sum() - resources.consumers());
-            resources.share(
-                    new ClusterShare(elsewhere, ceilings(resources, usage, true), ceilings(resources, usage, false)));
+            resources.share(new ClusterShare(
+                    ceilings(resources, usage, true),
+                    ceilings(resources, usage, false),
+                    consumerCeilings(resources, usage)));
         }
         countFollowed();
+        lookedUpAt.values().removeIf(at -> cluster.pace().hasPassed(LOOKUP_INTERVAL, at));
+        byAccount.keySet().forEach(this::lookUp);
+        cluster.catalog().accounts().forEach(this::lookUp);
+    }
+
+    /** Some resolvers fetch an account when a client logs in, which may never happen on the server that leads its streams. */
+    private void lookUp(String account) {
+        if (cluster.engine().account(account) == null
+                && lookedUpAt.putIfAbsent(account, cluster.pace().nanoTime()) == null) {
+            cluster.parts().resolver().accept(account);
+        }
     }
 
     private static long[] ceilings(AccountResources resources, List<Usage> usage, boolean memory) {
@@ -81,6 +99,18 @@ final class AccountShares {
                 ceilings[replicas] = tier.bytesMax(memory) < 0
                         ? -1
                         : Math.max(0, resources.usage().used(memory) + left);
+            }
+        }
+        return ceilings;
+    }
+
+    private static long[] consumerCeilings(AccountResources resources, List<Usage> usage) {
+        long[] ceilings = new long[REPLICAS_MAX + 1];
+        for (int replicas = 1; replicas <= REPLICAS_MAX; replicas++) {
+            Tier tier = Tier.of(resources.limits(), replicas);
+            if (tier != null) {
+                long max = tier.limits().maxConsumers();
+                ceilings[replicas] = max < 0 ? -1 : Math.max(0, resources.consumers() + max - tier.consumers(usage));
             }
         }
         return ceilings;

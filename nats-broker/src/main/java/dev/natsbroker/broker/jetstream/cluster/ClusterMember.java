@@ -153,12 +153,12 @@ public final class ClusterMember implements MetaGroup.Listener {
     }
 
     /** A heartbeat has entered the roster. */
-void heard() {
-upkeep.enterServers();
-groups.noteLeaders();
-}
+    void heard() {
+        upkeep.enterServers();
+        groups.noteLeaders();
+    }
 
-/** Called about once a second. */
+    /** Called about once a second. */
     void review(boolean isLeaving) {
         upkeep.review();
         groups.review();

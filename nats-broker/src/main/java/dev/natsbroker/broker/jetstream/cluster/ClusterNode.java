@@ -115,6 +115,7 @@ public final class ClusterNode {
     /** Accounts have got JetStream: their streams are served. */
     public void accountsChanged() {
         if (member != null) {
+            report(member, false);
             member.reviewStreams();
         }
     }
@@ -130,14 +131,18 @@ public final class ClusterNode {
             seek();
             return;
         }
-        List<Usage> before = usage;
-        usage = present.shares().count();
-        beat(++ticks % USAGE_TICKS == 0 || !usage.equals(before) ? usage : null);
-        present.shares().share();
+        report(present, ++ticks % USAGE_TICKS == 0);
         present.heard();
         if (ticks % 2 == 0) {
             present.review(presence == Heartbeat.Presence.LEAVING);
         }
+    }
+
+    private void report(ClusterMember present, boolean repeatsUsage) {
+        List<Usage> before = usage;
+        usage = present.shares().count();
+        beat(repeatsUsage || !usage.equals(before) ? usage : null);
+        present.shares().share();
     }
 
     private void beatSoon() {

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.peer.Surroundings;
 import dev.natsbroker.broker.replication.Consensus;
 import dev.natsbroker.broker.replication.PeerNetwork;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param checkpointBytes after so much of a log its replica writes a checkpoint
  * @param surroundings what the routes and gateways tell now
  * @param tags the server's tags now
+ * @param resolver is asked for an account that the cluster uses and this server does not know
  * @param advisories publishes an advisory in an account, or in the system account for null; called on the control lane
  */
 public record ClusterParts(
@@ -27,6 +29,7 @@ public record ClusterParts(
         long checkpointBytes,
         Supplier<Surroundings> surroundings,
         Supplier<List<String>> tags,
+        Consumer<String> resolver,
         Advisories advisories) {
 
     /** A deposed leader reads so much of its log again in less than a second. */

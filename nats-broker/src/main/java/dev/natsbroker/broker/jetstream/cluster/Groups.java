@@ -1,19 +1,14 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.disk.Folders;
-import dev.natsbroker.broker.jetstream.engine.StreamCopy;
 import dev.natsbroker.broker.jetstream.group.CommitTimes;
 import dev.natsbroker.broker.jetstream.group.GroupLead;
 import dev.natsbroker.broker.jetstream.group.StreamGroup;
 import dev.natsbroker.broker.jetstream.meta.CatalogChange;
 import dev.natsbroker.broker.jetstream.meta.GroupRecord;
-import dev.natsbroker.broker.jetstream.meta.StreamKey;
-import dev.natsbroker.broker.jetstream.model.ClusterInfo;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -21,7 +16,6 @@ import java.util.concurrent.atomic.LongAdder;
 /** This server's replicas of the groups that the catalog names it in. Owned by the control lane, except where noted. */
 final class Groups {
 
-    
     /** With less space than this streams refuse messages: deleting one needs space in the logs. */
     private static final long SPACE_BYTES_MIN = 64L << 20;
 
@@ -37,7 +31,7 @@ final class Groups {
             this.streams =
                     new StreamGroup(cluster.replicas(), cluster.hosting(), name, directoryOf(group.id()), times, this);
             this.seat = new Seat(cluster, identity, group, streams.replica());
-this.watch = new LeaderWatch(cluster, seat, streams);
+            this.watch = new LeaderWatch(cluster, seat, streams);
         }
 
         StreamGroup streams() {
@@ -162,11 +156,11 @@ this.watch = new LeaderWatch(cluster, seat, streams);
     }
 
     /** Called after each heartbeat of any server. */
-void noteLeaders() {
-joined.values().forEach(group -> group.watch.noteLeader());
-}
+    void noteLeaders() {
+        joined.values().forEach(group -> group.watch.noteLeader());
+    }
 
-CompletableFuture<?> close() {
+    CompletableFuture<?> close() {
         isClosed = true;
         joined.values().forEach(group -> leaving = CompletableFuture.allOf(leaving, group.seat.close()));
         return leaving;

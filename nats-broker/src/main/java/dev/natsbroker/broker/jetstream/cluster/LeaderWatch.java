@@ -1,16 +1,17 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
-import dev.natsbroker.broker.jetstream.model.ClusterInfo;
-import java.util.stream.Collectors;
-import java.time.Duration;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
-import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
-import java.util.Set;
 import dev.natsbroker.broker.jetstream.engine.StreamCopy;
 import dev.natsbroker.broker.jetstream.group.StreamGroup;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.model.ClusterInfo;
+import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
+import java.time.Duration;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+
 /**
  * What a replica does while its group has no leader: it answers direct gets, and reports the lost quorum. With a leader that alone answers, so that
  * a client reads what it has written. Owned by the control lane.
@@ -55,12 +56,17 @@ final class LeaderWatch {
         if (cluster.pace().hasPassed(READS_AFTER, ledAt)) {
             ReplicaStatus status = seat.status();
             boolean isCurrent = wasCurrent && status.isLoaded() && status.trouble() == null && status.lag() == 0;
-            keepReading(isCurrent ? streams.copies().stream().filter(this::startReads).collect(Collectors.toSet()) : Set.of());
+            keepReading(
+                    isCurrent
+                            ? streams.copies().stream().filter(this::startReads).collect(Collectors.toSet())
+                            : Set.of());
         }
         if (cluster.pace().hasPassed(REPORT_INTERVAL, reportedAt)) {
             reportedAt = cluster.pace().nanoTime();
-            cluster.log().warn("JetStream: group " + seat.status().group() + " has no leader, its streams wait: a majority of "
-                    + new TreeSet<>(seat.group().servers()) + " has to run and be connected");
+            cluster.log()
+                    .warn("JetStream: group " + seat.status().group()
+                            + " has no leader, its streams wait: a majority of "
+                            + new TreeSet<>(seat.group().servers()) + " has to run and be connected");
             streams.copies().forEach(this::tellQuorumLost);
         }
     }
@@ -69,7 +75,10 @@ final class LeaderWatch {
     private boolean startReads(StreamCopy copy) {
         StreamRecord stream = cluster.catalog().find(Home.keyOf(copy));
         JetStreamAccount account = cluster.engine().account(copy.account());
-        if (stream == null || account == null || !stream.config().allowDirect() || stream.site().copy() != cluster.numberOf(copy)) {
+        if (stream == null
+                || account == null
+                || !stream.config().allowDirect()
+                || stream.site().copy() != cluster.numberOf(copy)) {
             return false;
         }
         copy.change(() -> copy.startReads(account, stream.config()));
@@ -86,7 +95,9 @@ final class LeaderWatch {
         ClusterInfo servers = new ClusterInfos(cluster).ofGroup(key, seat, null);
         ClusterParts.Advisories advisories = cluster.parts().advisories();
         advisories.publish(key.account(), ClusterAdvisory.quorumLost(key, null, servers));
-        cluster.onControl(copy.ask(copy::consumers)).thenAccept(consumers ->
-                consumers.forEach(each -> advisories.publish(key.account(), ClusterAdvisory.quorumLost(key, each.definition().name(), servers))));
+        cluster.onControl(copy.ask(copy::consumers))
+                .thenAccept(consumers -> consumers.forEach(each -> advisories.publish(
+                        key.account(),
+                        ClusterAdvisory.quorumLost(key, each.definition().name(), servers))));
     }
 }

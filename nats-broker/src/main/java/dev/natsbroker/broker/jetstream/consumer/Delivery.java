@@ -40,7 +40,7 @@ final class Delivery {
     private final RateLimit rateLimit = new RateLimit();
     private final ReplayPace pace;
     private final Alarm paceAlarm;
-private final Runnable onPaced;
+    private final Runnable onPaced;
     private final StoredMessage message = new StoredMessage();
     private int entry;
     private long nowNanos;
@@ -67,7 +67,7 @@ private final Runnable onPaced;
         this.push = push;
         this.writer = new DeliveryWriter(context, ackScope);
         this.pace = new ReplayPace(context);
-this.onPaced = onPaced;
+        this.onPaced = onPaced;
         this.paceAlarm = new Alarm(context.timers, context.clock, onPaced);
         this.stalledUntilNanos = context.clock.nanoTime();
         configured();
@@ -100,7 +100,7 @@ this.onPaced = onPaced;
             return End.NO_RECEIVER;
         }
         // A leader that was paused or cut off must not deliver what has been acknowledged to the next one.
-if (nowNanos - stalledUntilNanos < 0 || !context.host.claimLease(onPaced)) {
+        if (nowNanos - stalledUntilNanos < 0 || !context.host.claimLease(onPaced)) {
             return End.PACED;
         }
         End end = run(isPush);

@@ -121,12 +121,12 @@ final class AccountOnLane implements StreamHost {
     @Override
     public boolean isReplicated() {
         return replicas.storage.isReplicated();
-}
+    }
 
-@Override
-public boolean claimLease(Runnable retry) {
-return replicas.storage.claimLease(retry);
-}
+    @Override
+    public boolean claimLease(Runnable retry) {
+        return replicas.storage.claimLease(retry);
+    }
 
     @Override
     public @Nullable ClusterInfo cluster() {

@@ -56,10 +56,15 @@ public final class AccountResources {
         share = latest;
     }
 
-    /** The number of consumers on other servers. */
-    int consumersElsewhere() {
+    /** How many consumers the account may have on this server when one is added to a stream with so many replicas; negative for any number. */
+    long consumersMax(int replicas) {
         ClusterShare known = share;
-        return known == null ? 0 : known.consumersElsewhere();
+        return known == null ? limits.maxConsumers() : known.consumerCeilings()[replicas];
+    }
+
+    /** The limits of streams with so many replicas. */
+    JetStreamAccountOptions limitsOf(int replicas) {
+        return limits.tiers().getOrDefault("R" + replicas, limits);
     }
 
     /** Why {@code bytes} more cannot be stored in a stream with so many replicas, or null if they can. Any thread. */
@@ -72,9 +77,9 @@ public final class AccountResources {
     }
 
     /** Counts one more consumer, unless there are too many. Any thread. */
-    boolean tryAddConsumer() {
-        int max = limits.maxConsumers();
-        if (consumers.incrementAndGet() + consumersElsewhere() > max && max >= 0) {
+    boolean tryAddConsumer(int replicas) {
+        long max = consumersMax(replicas);
+        if (consumers.incrementAndGet() > max && max >= 0) {
             consumers.decrementAndGet();
             return false;
         }

@@ -3,11 +3,11 @@ package dev.natsbroker.broker.jetstream.engine;
 /**
  * What is left of an account's limits for this server, by the latest reports of all servers.
  *
- * @param consumersElsewhere the number of consumers that other servers lead
  * @param memoryCeilings by the number of a stream's replicas: up to where the account's usage on this server may grow; negative for no limit
  * @param fileCeilings the same for files
+ * @param consumerCeilings the same for the number of consumers
  */
-public record ClusterShare(int consumersElsewhere, long[] memoryCeilings, long[] fileCeilings) {
+public record ClusterShare(long[] memoryCeilings, long[] fileCeilings, long[] consumerCeilings) {
 
     boolean hasRoomFor(StorageUsage here, boolean memory, long bytes, int replicas) {
         long ceiling = (memory ? memoryCeilings : fileCeilings)[replicas];

@@ -32,7 +32,8 @@ final class ConsumerChecks {
         long ofStream = consumers.stream().config().maxConsumers();
         long max =
                 ofStream > 0 ? ofStream : account.context().options().limits().defaultMaxConsumers();
-        int ofAccount = account.resources().limits().maxConsumers();
+        long ofAccount =
+                account.resources().consumersMax(consumers.stream().config().numReplicas());
         boolean isAccountFull = ofAccount >= 0 && account.resources().consumers() >= ofAccount;
         if (isAccountFull || max > 0 && consumers.count() >= max) {
             throw JetStreamError.MAXIMUM_CONSUMERS_LIMIT.toException();

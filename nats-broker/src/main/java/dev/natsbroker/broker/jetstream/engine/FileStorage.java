@@ -41,17 +41,17 @@ record FileStorage(JetStreamLane lane, LaneLog log, FileStreamStore store) imple
     }
 
     @Override
-public boolean claimLease(Runnable retry) {
-if (!isReplicated() || log.log().claimLease()) {
-return true;
-}
-if (!store.hasFailed()) {
-log.commits().await(logPosition(), retry);
-}
-return false;
-}
+    public boolean claimLease(Runnable retry) {
+        if (!isReplicated() || log.log().claimLease()) {
+            return true;
+        }
+        if (!store.hasFailed()) {
+            log.commits().await(logPosition(), retry);
+        }
+        return false;
+    }
 
-@Override
+    @Override
     public long logPosition() {
         return log.commands().position();
     }

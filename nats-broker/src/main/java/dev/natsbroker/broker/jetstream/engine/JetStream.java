@@ -266,6 +266,11 @@ public final class JetStream {
                 isClustered);
     }
 
+    /** Whether the store has belonged to a cluster. */
+    public boolean hasClusterData() {
+        return setup.disk().isDirectory(root.cluster());
+    }
+
     /** Leaves it to a cluster which streams are served, also of those that are stored here. Called before any account is enabled. */
     public StreamHosting joinCluster() {
         isClustered = true;

@@ -164,12 +164,16 @@ final class LaneStores implements StreamStores {
         return stream;
     }
 
-    AccountOnLane hostOf(StreamStorage storage, JetStreamAccount account, StreamConfig config, Supplier<@Nullable ClusterInfo> cluster) {
-AccountOnLane.Replicas replicas = new AccountOnLane.Replicas(config.numReplicas(), storage, cluster);
-return new AccountOnLane(account.core(), storage.lane(), server, limits, account.resources(), heap, replicas);
-}
+    AccountOnLane hostOf(
+            StreamStorage storage,
+            JetStreamAccount account,
+            StreamConfig config,
+            Supplier<@Nullable ClusterInfo> cluster) {
+        AccountOnLane.Replicas replicas = new AccountOnLane.Replicas(config.numReplicas(), storage, cluster);
+        return new AccountOnLane(account.core(), storage.lane(), server, limits, account.resources(), heap, replicas);
+    }
 
-StreamStorage storageOf(Stream stream) {
+    StreamStorage storageOf(Stream stream) {
         StreamStorage storage = placed.get(stream);
         if (storage == null) {
             throw new JetStreamException(stream.storeFailure()); // it was deleted, or is being recovered

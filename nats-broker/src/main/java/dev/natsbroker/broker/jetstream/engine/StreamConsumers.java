@@ -163,7 +163,9 @@ public final class StreamConsumers {
             requested = SourcingConsumers.of(wanted, stream.config().retention(), nuid);
             requested = SourcingConsumers.keepStart(requested, consumers.get(nameOf(requested)));
         }
-        ServerLimits limits = StreamRules.limitsOf(entry.account());
+        ServerLimits limits = StreamRules.limitsOf(
+                entry.account(),
+                entry.account().resources().limitsOf(stream.config().numReplicas()));
         ConsumerConfig config = ConsumerConfigRules.forCreate(
                 requested, stream.config(), pedantic, limits, stream.coveredFilterOf(requested));
         String name = nameOf(config);
@@ -196,7 +198,7 @@ public final class StreamConsumers {
         ConsumerChecks.requirePlace(config, this, entry.account());
         WorkQueueRules.checkNew(config, stream.config(), configsBut(null));
         ConsumerChecks.requireValidLength(config);
-        if (!entry.account().resources().tryAddConsumer()) {
+        if (!entry.account().resources().tryAddConsumer(stream.config().numReplicas())) {
             throw JetStreamError.MAXIMUM_CONSUMERS_LIMIT.toException();
         }
         String name = wantedName.isEmpty() ? freeName() : wantedName;

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.jetstream.engine;
 
-import dev.natsbroker.broker.jetstream.stream.ReplicaReader;
 import dev.natsbroker.broker.jetstream.model.ClusterInfo;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StorageType;
@@ -10,6 +9,7 @@ import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.RemovalListener;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.jetstream.stream.ReplicaReader;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ public final class StreamCopy {
     private List<KeptConsumer> unstored = List.of();
 
     private @Nullable ReplicaReader reader;
-private boolean isClosed;
+    private boolean isClosed;
 
     StreamCopy(LaneStores stores, StreamStorage storage, StreamDefinition definition) {
         this.stores = stores;
@@ -124,7 +124,7 @@ private boolean isClosed;
     /** Starts the stream, and enters it in the registry of its account. */
     public StreamConsumers start(JetStreamAccount owner, Supplier<@Nullable ClusterInfo> cluster) {
         stopReads();
-StreamDefinition definition = definition();
+        StreamDefinition definition = definition();
         StreamEntry made = new StreamEntry(owner, definition.config(), created);
         Stream stream = stores.place(storage, owner, definition, cluster);
         StreamConsumers consumers = new StreamConsumers(made, stream);
@@ -151,21 +151,22 @@ StreamDefinition definition = definition();
     }
 
     /** Answers direct gets, unless the stream runs here. */
-public void startReads(JetStreamAccount owner, StreamConfig config) {
-if (running == null && reader == null) {
-reader = new ReplicaReader(storage.shared(), stores.hostOf(storage, owner, config, LaneStores.NO_CLUSTER), config, store());
-}
-}
+    public void startReads(JetStreamAccount owner, StreamConfig config) {
+        if (running == null && reader == null) {
+            reader = new ReplicaReader(
+                    storage.shared(), stores.hostOf(storage, owner, config, LaneStores.NO_CLUSTER), config, store());
+        }
+    }
 
-/** Ends what {@link #startReads} has begun. */
-public void stopReads() {
-if (reader != null) {
-reader.close();
-reader = null;
-}
-}
+    /** Ends what {@link #startReads} has begun. */
+    public void stopReads() {
+        if (reader != null) {
+            reader.close();
+            reader = null;
+        }
+    }
 
-/** Whether a change is half done, which other replicas apply as a whole. */
+    /** Whether a change is half done, which other replicas apply as a whole. */
     public boolean isInMidChange() {
         return running != null && running.stream().purges().isRunning();
     }
@@ -185,7 +186,7 @@ reader = null;
      */
     public void close(boolean isDeleted) {
         isClosed = true;
-stopReads();
+        stopReads();
         end(isDeleted ? StreamConsumers::deleteStream : StreamConsumers::resign);
     }
 

@@ -56,8 +56,10 @@ public final class StreamRestores {
             throw JetStreamError.STREAM_NAME_EXIST_RESTORE_FAILED.toException();
         }
         try {
-            account.requireAnotherStream();
-            account.requirePlaceFor(config, null);
+            if (!account.context().isClustered()) { // a cluster checks against its catalog
+                account.requireAnotherStream();
+                account.requirePlaceFor(config, null);
+            }
         } catch (JetStreamException e) {
             abort(restore);
             throw JetStreamError.STREAM_RESTORE.toException("error adding stream: " + e.error());

@@ -31,11 +31,11 @@ interface StreamStorage {
     }
 
     /** See {@link dev.natsbroker.broker.jetstream.stream.core.StreamHost#claimLease}. */
-default boolean claimLease(Runnable retry) {
-return true;
-}
+    default boolean claimLease(Runnable retry) {
+        return true;
+    }
 
-/** The position after the last entry of the log; 0 without one. */
+    /** The position after the last entry of the log; 0 without one. */
     default long logPosition() {
         return 0;
     }

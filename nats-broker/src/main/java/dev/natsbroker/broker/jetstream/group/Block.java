@@ -21,8 +21,8 @@ final class Block {
     static final byte DROP = -2;
     /** The leader acts on the revision of the catalog with that number: no later leader may act on an older one. */
     static final byte FENCE = -3;
-/** Changes nothing: its commit shows the leader that it still is one. */
-static final byte PROBE = -4;
+    /** Changes nothing: its commit shows the leader that it still is one. */
+    static final byte PROBE = -4;
 
     static final int HEADER_BYTES = 8;
     static final int ENTRY_HEADER_BYTES = 13;

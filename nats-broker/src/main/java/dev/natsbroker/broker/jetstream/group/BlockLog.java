@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.jetstream.group;
 
-import dev.natsbroker.broker.replication.ReplicatedLog;
 import dev.natsbroker.broker.jetstream.journal.JournalFailedException;
 import dev.natsbroker.broker.jetstream.journal.JournalFigures;
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
@@ -9,6 +8,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.Pace;
 import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
 import dev.natsbroker.broker.jetstream.replica.Term;
+import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -50,8 +50,8 @@ final class BlockLog implements SharedLog {
     private long position;
     private long durable;
     private long leaseEndNanos;
-private long lastCommitNanos;
-private boolean isDelaying;
+    private long lastCommitNanos;
+    private boolean isDelaying;
     private boolean isOverdue;
     private volatile boolean isFull;
     private volatile boolean hasFailed;
@@ -79,7 +79,7 @@ private boolean isDelaying;
     /** Takes entries during a term; null ends that. */
     void lead(@Nullable Term present) {
         term = present;
-leaseEndNanos = pace.nanoTime();
+        leaseEndNanos = pace.nanoTime();
     }
 
     /** Takes nothing more, and never proposes what was gathered. Thread-safe. */
@@ -150,31 +150,31 @@ leaseEndNanos = pace.nanoTime();
     }
 
     /** Where all commits take longer than a lease, consumers still have to deliver; one commit that a pause has held up extends nothing. */
-private void renewLease(long proposedAt) {
-long took = pace.nanoTime() - proposedAt;
-long usual = Math.min(took, lastCommitNanos);
-leaseEndNanos = proposedAt + Math.max(ReplicatedLog.LEASE.toNanos(), usual + usual / 4);
-lastCommitNanos = took;
-times.add(took);
-}
+    private void renewLease(long proposedAt) {
+        long took = pace.nanoTime() - proposedAt;
+        long usual = Math.min(took, lastCommitNanos);
+        leaseEndNanos = proposedAt + Math.max(ReplicatedLog.LEASE.toNanos(), usual + usual / 4);
+        lastCommitNanos = took;
+        times.add(took);
+    }
 
-@Override
-public boolean claimLease() {
-if (pace.nanoTime() - leaseEndNanos < 0) {
-return true;
-}
-if (!hasFailed && gathered.position() == Block.HEADER_BYTES) {
-probe();
-}
-return false;
-}
+    @Override
+    public boolean claimLease() {
+        if (pace.nanoTime() - leaseEndNanos < 0) {
+            return true;
+        }
+        if (!hasFailed && gathered.position() == Block.HEADER_BYTES) {
+            probe();
+        }
+        return false;
+    }
 
-/** Appends an entry that changes nothing. */
-void probe() {
-append(0, Block.PROBE, gathered.array(), 0, 0);
-}
+    /** Appends an entry that changes nothing. */
+    void probe() {
+        append(0, Block.PROBE, gathered.array(), 0, 0);
+    }
 
-private void confirmed(long to) {
+    private void confirmed(long to) {
         durable = to;
         listener.durable(to);
     }

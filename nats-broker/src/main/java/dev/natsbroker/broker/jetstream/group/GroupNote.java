@@ -1,10 +1,11 @@
 package dev.natsbroker.broker.jetstream.group;
 
-import java.nio.ByteBuffer;
 import dev.natsbroker.broker.jetstream.peer.Codec;
-import dev.natsbroker.broker.jetstream.store.file.Inventory;
 import dev.natsbroker.broker.jetstream.replica.Manifest;
+import dev.natsbroker.broker.jetstream.store.file.Inventory;
+import java.nio.ByteBuffer;
 import java.util.Map;
+
 /**
  * What the manifest of a group holds besides the folders.
  *
@@ -15,6 +16,8 @@ import java.util.Map;
 record GroupNote(long position, long fence, Map<Long, Inventory> stores) {
 
     static GroupNote of(Manifest manifest) {
-        return manifest.note().length == 0 ? new GroupNote(0, 0, Map.of()) : Codec.decode(ByteBuffer.wrap(manifest.note()), GroupNote.class);
+        return manifest.note().length == 0
+                ? new GroupNote(0, 0, Map.of())
+                : Codec.decode(ByteBuffer.wrap(manifest.note()), GroupNote.class);
     }
 }

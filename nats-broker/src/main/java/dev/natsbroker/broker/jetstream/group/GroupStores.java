@@ -1,7 +1,5 @@
 package dev.natsbroker.broker.jetstream.group;
 
-import java.util.stream.Collectors;
-import dev.natsbroker.broker.jetstream.store.file.Inventory;
 import dev.natsbroker.broker.disk.SideBySide;
 import dev.natsbroker.broker.jetstream.engine.AttachedLog;
 import dev.natsbroker.broker.jetstream.engine.StreamCopy;
@@ -11,12 +9,12 @@ import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.Codec;
 import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
-import dev.natsbroker.broker.jetstream.replica.Manifest;
 import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import dev.natsbroker.broker.jetstream.replica.ReplicaState;
 import dev.natsbroker.broker.jetstream.store.DedupeTable;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
+import dev.natsbroker.broker.jetstream.store.file.Inventory;
 import dev.natsbroker.broker.lane.Lane;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -28,12 +26,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The stores of a group, from one load of a checkpoint until they are unloaded. Owned by the group's lane, except where noted. */
 final class GroupStores implements BlockLog.Listener {
-
-    
 
     private record Member(FileStreamStore store, StreamCopy copy) {}
 
@@ -62,7 +59,8 @@ final class GroupStores implements BlockLog.Listener {
             Lane lane,
             Replica replica,
             Path directory,
-            GroupNote note, CommitTimes times) {
+            GroupNote note,
+            CommitTimes times) {
         this.context = context;
         this.lane = lane;
         this.replica = replica;
@@ -79,7 +77,7 @@ final class GroupStores implements BlockLog.Listener {
                         () -> folders.open(stores, opened -> {
                             if (toleratesDamage) {
                                 StoreFolders.readAll(opened.store());
-opened.store().stocktaking().finish();
+                                opened.store().stocktaking().finish();
                             }
                             lane.execute(() -> add(opened));
                         }))
@@ -153,9 +151,9 @@ opened.store().stocktaking().finish();
             }
         }
         if (log.position() < highestStored && block.position() >= highestStored) {
-members.values().forEach(each -> each.store.stocktaking().finish());
-}
-log.followed(block.position());
+            members.values().forEach(each -> each.store.stocktaking().finish());
+        }
+        log.followed(block.position());
     }
 
     /** Logs that the leader acts on this revision of the catalog. */
@@ -224,7 +222,13 @@ log.followed(block.position());
                 .map(store -> store.checkpoint(log.position()))
                 .toList();
         List<FileStreamStore> leftOut = List.copyOf(dropped);
-        GroupNote note = new GroupNote(log.position(), fence, stores.stream().collect(Collectors.toMap(FileStreamStore::assetId, store -> store.stocktaking().take())));
+        GroupNote note = new GroupNote(
+                log.position(),
+                fence,
+                stores.stream()
+                        .collect(Collectors.toMap(
+                                FileStreamStore::assetId,
+                                store -> store.stocktaking().take())));
         return new ReplicaState.Capture(
                 members.keySet().stream().map(String::valueOf).toList(),
                 () -> Codec.encode(note),

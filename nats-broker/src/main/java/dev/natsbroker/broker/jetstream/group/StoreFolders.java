@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.jetstream.group;
 
-import dev.natsbroker.broker.jetstream.store.file.Inventory;
 import dev.natsbroker.broker.disk.SideBySide;
 import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
 import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
@@ -10,6 +9,7 @@ import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.store.file.ConsumerStates;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreContext;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
+import dev.natsbroker.broker.jetstream.store.file.Inventory;
 import dev.natsbroker.broker.jetstream.store.file.UnreadableStoreException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -34,16 +34,17 @@ record StoreFolders(FileStoreContext context, Path directory) {
 
     /** Opens stores side by side, and passes each to {@code found}, on any thread. */
     void open(Map<Long, Inventory> stores, Consumer<Opened> found) throws IOException {
-List<SideBySide.Work> works = new ArrayList<>();
-stores.forEach((number, inventory) -> works.add(() -> found.accept(open(directory.resolve(number.toString()), inventory))));
-SideBySide.run(context.background(), works);
-}
+        List<SideBySide.Work> works = new ArrayList<>();
+        stores.forEach((number, inventory) ->
+                works.add(() -> found.accept(open(directory.resolve(number.toString()), inventory))));
+        SideBySide.run(context.background(), works);
+    }
 
-private Opened open(Path path, Inventory inventory) throws IOException {
-try {
+    private Opened open(Path path, Inventory inventory) throws IOException {
+        try {
             FileStreamStore store = FileStreamStore.open(context, path, ConsumerStates.USUAL, true);
             store.stocktaking().begin(inventory);
-store.secure();
+            store.secure();
             return new Opened(store, StreamDefinition.fromBytes(store.meta()));
         } catch (UnreadableStoreException | NoSuchFileException e) {
             throw new DamagedReplicaException(String.valueOf(e.getMessage()));

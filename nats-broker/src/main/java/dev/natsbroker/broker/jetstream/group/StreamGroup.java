@@ -95,10 +95,10 @@ public final class StreamGroup implements ReplicaState {
     @Override
     public CompletableFuture<Void> load(Path directory, Manifest manifest, boolean toleratesDamage) {
         return context.read(lane, () -> GroupNote.of(manifest)).thenCompose(note -> {
-GroupStores loading = new GroupStores(context, hosting, lane, replica, directory, note, times);
-stores = loading;
-return loading.open(note.stores(), toleratesDamage).thenRun(() -> tidy(loading));
-});
+            GroupStores loading = new GroupStores(context, hosting, lane, replica, directory, note, times);
+            stores = loading;
+            return loading.open(note.stores(), toleratesDamage).thenRun(() -> tidy(loading));
+        });
     }
 
     private void tidy(GroupStores loaded) {
@@ -110,11 +110,12 @@ return loading.open(note.stores(), toleratesDamage).thenRun(() -> tidy(loading))
 
     @Override
     public void verify(Path directory, Manifest manifest) throws IOException {
-        new StoreFolders(hosting.fileContext(new Inspection()), directory).open(GroupNote.of(manifest).stores(), opened -> {
-            try (FileStreamStore store = opened.store()) {
-                StoreFolders.readAll(store);
-            }
-        });
+        new StoreFolders(hosting.fileContext(new Inspection()), directory)
+                .open(GroupNote.of(manifest).stores(), opened -> {
+                    try (FileStreamStore store = opened.store()) {
+                        StoreFolders.readAll(store);
+                    }
+                });
     }
 
     @Override

@@ -22,11 +22,11 @@ public interface SharedLog extends CommandLog {
     boolean isOverloaded();
 
     /** Whether it is sure that no other server has taken over the log. If not, it is worth asking again once {@link #position} is durable. */
-default boolean claimLease() {
-return true;
-}
+    default boolean claimLease() {
+        return true;
+    }
 
-/** Includes {@code asset} in checkpoints. */
+    /** Includes {@code asset} in checkpoints. */
     void register(JournaledAsset asset);
 
     /**

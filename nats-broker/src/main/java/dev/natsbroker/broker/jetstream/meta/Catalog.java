@@ -68,6 +68,11 @@ public final class Catalog {
         return stream;
     }
 
+    /** The names of the accounts that have streams. */
+    public Set<String> accounts() {
+        return Collections.unmodifiableSet(accounts.keySet());
+    }
+
     /** All streams, in no order. */
     public List<StreamRecord> streams() {
         return accounts.values().stream()

@@ -276,7 +276,7 @@ public final class Replica {
         CompletableFuture<Void> marked =
                 isDamaged ? context.write(lane, files::markDamaged) : CompletableFuture.completedFuture(null);
         return marked.thenCompose(done -> logStart())
-.thenComposeAsync(start -> repair.fetch(others(), Math.max(start, wantedCopy)), lane)
+                .thenComposeAsync(start -> repair.fetch(others(), Math.max(start, wantedCopy)), lane)
                 .thenCompose(copied -> copied.map(this::install).orElseGet(this::continueDamaged))
                 .exceptionally(failure -> {
                     report("waits for a copy from another server ("
@@ -287,12 +287,15 @@ public final class Replica {
     }
 
     /** An older checkpoint would replace the files by others that the log cannot continue. */
-private CompletableFuture<Long> logStart() {
-return log().read(LogMark.START, 1).handle((piece, failure) ->
-failure != null && Attempts.causeOf(failure) instanceof ForgottenException forgotten ? forgotten.index() : LogMark.START.index());
-}
+    private CompletableFuture<Long> logStart() {
+        return log().read(LogMark.START, 1)
+                .handle((piece, failure) ->
+                        failure != null && Attempts.causeOf(failure) instanceof ForgottenException forgotten
+                                ? forgotten.index()
+                                : LogMark.START.index());
+    }
 
-/** The leader first: it is sure to have the log that follows its checkpoint. */
+    /** The leader first: it is sure to have the log that follows its checkpoint. */
     private List<String> others() {
         GroupStatus known = log().status();
         return (known.voters().isEmpty() ? founders : known.voters())

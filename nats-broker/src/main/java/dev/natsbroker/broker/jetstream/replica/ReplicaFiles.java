@@ -79,7 +79,7 @@ record ReplicaFiles(Disk disk, Path root) {
         for (Path folder : folders()) {
             if (!named.contains(String.valueOf(folder.getFileName()))) {
                 Folders.remove(disk, folder);
-disk.syncDirectory(data()); // its name may be used again
+                disk.syncDirectory(data()); // its name may be used again
             }
         }
         return manifest;

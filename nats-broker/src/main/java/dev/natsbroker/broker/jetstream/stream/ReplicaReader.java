@@ -1,16 +1,17 @@
 package dev.natsbroker.broker.jetstream.stream;
 
 import dev.natsbroker.broker.jetstream.model.ApiError;
-import java.util.ArrayList;
-import java.util.function.Consumer;
-import dev.natsbroker.broker.jetstream.stream.read.DirectGet;
-import java.util.List;
-import dev.natsbroker.broker.jetstream.stream.core.ReadableStream;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.store.StreamStore;
+import dev.natsbroker.broker.jetstream.stream.core.ReadableStream;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
+import dev.natsbroker.broker.jetstream.stream.read.DirectGet;
 import dev.natsbroker.broker.message.Subscription;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
 /** Answers direct gets from the store of a follower, which holds only what is committed. Owned by the lane. */
 public final class ReplicaReader implements ReadableStream {
 

@@ -163,8 +163,6 @@ public final class Stream implements StreamContext, LaneReceiver {
         return commit.committed();
     }
 
-    
-
     /** What the API can ask of it. */
     public StreamOperations operations() {
         return operations;

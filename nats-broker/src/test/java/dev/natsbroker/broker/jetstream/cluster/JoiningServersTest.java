@@ -3,13 +3,16 @@ package dev.natsbroker.broker.jetstream.cluster;
 import static dev.natsbroker.broker.jetstream.cluster.ClusterClient.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.Folders;
+import io.nats.client.impl.Headers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -114,5 +117,59 @@ class JoiningServersTest {
 
         cluster.await("the move", () -> west.leaderOf("s").equals("S1"));
         assertThat(west.contents("s")).isEqualTo(texts(1, 3));
+    }
+
+    @Test
+    void shouldCarryOutARequestOnceThatComesFromAServerWithoutJetStream() {
+        startAll("S1", "S2");
+        cluster.start("S3", cluster.clusterBlock() + "jetstream: false");
+        ClusterClient app = cluster.connect("S3");
+        app.create("s", 2, "");
+        app.publish("s", 1, 3);
+        AtomicInteger requests = new AtomicInteger();
+
+        cluster.await("a consumer", () -> {
+            requests.incrementAndGet();
+            return app.once(
+                            "$JS.API.CONSUMER.CREATE.s",
+                            new Headers(),
+                            "{'stream_name':'s','config':{'inactive_threshold':600000000000}}")
+                    .has("name");
+        });
+
+        assertThat(app.contents("s")).isEqualTo(texts(1, 3));
+        assertThat(app.info("s").at("/state/consumer_count").asInt()).isBetween(1, requests.get());
+    }
+
+    @Test
+    void shouldMirrorBetweenAClusterAndTheDomainOfALeafNode() {
+        NatsBroker hub = cluster.start(
+                "S1", cluster.clusterBlock() + domain("S1", "hub") + "leafnodes { listen: \"127.0.0.1:-1\" }");
+        cluster.start("S2", cluster.clusterBlock() + domain("S2", "hub"));
+        ClusterClient center = cluster.awaitHealthy().connect("S2");
+        int port = hub.view().servers().leafNodeAddress().getPort();
+        cluster.start(
+                "E",
+                domain("E", "edge") + "leafnodes { remotes: [{url: \"nats://app:app@127.0.0.1:" + port
+                        + "\", account: APP}] }");
+        ClusterClient edge = cluster.connect("E");
+        edge.create("s", 1, "");
+        edge.publish("s", 1, 3);
+        cluster.await(
+                "the other domain",
+                () -> center.once("$JS.edge.API.STREAM.INFO.s", new Headers(), "")
+                        .has("state"));
+
+        center.ok(
+                "STREAM.CREATE.up",
+                "{'name':'up','num_replicas':2,'mirror':{'name':'s','external':{'api':'$JS.edge.API'}}}");
+        center.makeLeader("up", "S2");
+        edge.ok("STREAM.CREATE.down", "{'name':'down','mirror':{'name':'up','external':{'api':'$JS.hub.API'}}}");
+
+        cluster.await("the way there and back", () -> edge.contents("down").equals(texts(1, 3)));
+    }
+
+    private String domain(String server, String name) {
+        return "jetstream { store_dir: '" + cluster.storeOf(server) + "', domain: " + name + " }\n";
     }
 }

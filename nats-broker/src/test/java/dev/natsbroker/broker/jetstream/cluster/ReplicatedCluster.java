@@ -58,10 +58,14 @@ final class ReplicatedCluster implements AutoCloseable {
 
     /** Starts a server with the store that it had, and routes to all that run. */
     NatsBroker start(String name) {
+        return start(name, clusterBlock());
+    }
+
+    String clusterBlock() {
         String routes = running.values().stream()
                 .map(server -> "\"" + server.clusterUri() + '"')
                 .collect(Collectors.joining(","));
-        return start(name, "cluster { name: C1, listen: \"127.0.0.1:-1\", routes: [" + routes + "] }");
+        return "cluster { name: C1, listen: \"127.0.0.1:-1\", routes: [" + routes + "] }\n";
     }
 
     NatsBroker start(String name, String others) {
@@ -79,6 +83,11 @@ final class ReplicatedCluster implements AutoCloseable {
                 system_account: SYS
                 %3$s
                 """.formatted(name, storeOf(name), others);
+        return startWith(name, text);
+    }
+
+    /** Starts a server with all of its configuration. */
+    NatsBroker startWith(String name, String text) {
         BrokerOptions options = ConfigLoader.ofProcess(MappingCheck.NONE)
                 .loadText(text, BrokerOptions.defaults())
                 .options();
@@ -165,12 +174,15 @@ final class ReplicatedCluster implements AutoCloseable {
     }
 
     ClusterClient connect(String server, String user) {
-        Connection connection = retry(() -> Nats.connect(Options.builder()
-                .server(server(server).clientUri().toString())
-                .userInfo(user, user)
-                .noReconnect()
-                .errorListener(new ErrorListener() {})
-                .build()));
+        return connect(server, Options.builder().userInfo(user, user));
+    }
+
+    ClusterClient connect(String server, Options.Builder login) {
+        Connection connection =
+                retry(() -> Nats.connect(login.server(server(server).clientUri().toString())
+                        .noReconnect()
+                        .errorListener(new ErrorListener() {})
+                        .build()));
         connections.add(connection);
         return new ClusterClient(this, connection);
     }

@@ -1,8 +1,6 @@
 package dev.natsbroker.broker.jetstream.engine;
 
-import dev.natsbroker.broker.routing.RouterPublishers;
 import dev.natsbroker.broker.account.Account;
-import dev.natsbroker.broker.account.AccountPublishers;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.config.LimitOptions;
@@ -23,10 +21,9 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
-import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.Subscription;
-import dev.natsbroker.broker.routing.RoutedPublisher;
 import dev.natsbroker.broker.routing.Router;
+import dev.natsbroker.broker.routing.RouterPublishers;
 import dev.natsbroker.broker.runtime.ManualClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
@@ -401,6 +398,4 @@ final class EngineLife implements AutoCloseable {
             return level != Level.TRACE && level != Level.DEBUG;
         }
     }
-
-    
 }

@@ -1,24 +1,25 @@
 package dev.natsbroker.broker.jetstream.simulation;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.nio.ByteBuffer;
 import dev.natsbroker.broker.replication.CommittedBlocks;
-import java.util.concurrent.CompletableFuture;
-import java.util.Deque;
 import dev.natsbroker.broker.replication.ForgottenException;
 import dev.natsbroker.broker.replication.GroupStatus;
-import java.util.HashMap;
-import java.io.IOException;
-import java.util.List;
 import dev.natsbroker.broker.replication.LogMark;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import dev.natsbroker.broker.replication.ReplicatedLog;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A replicated log that keeps the promises of its port and no more. It commits late, ends terms at any moment, commits any prefix of what was on its
  * way then, tells a leader late that it is none, and forgets all that a checkpoint allows.
@@ -42,7 +43,7 @@ final class AdversarialGroup {
     private final Map<String, Member> members = new TreeMap<>();
     private @Nullable Member leader;
     private long term;
-private long committedAt;
+    private long committedAt;
 
     AdversarialGroup(World world, Set<String> founders) {
         this.world = world;
@@ -65,7 +66,8 @@ private long committedAt;
         if (leader != null && !(leader.isEligible && hasQuorum(leader)) && world.random.nextInt(3) == 0) {
             endTerm();
         }
-        List<Member> candidates = members.values().stream().filter(this::mayLead).toList();
+        List<Member> candidates =
+                members.values().stream().filter(this::mayLead).toList();
         if (leader == null && !candidates.isEmpty() && world.hasPassed(ReplicatedLog.LEASE, committedAt)) {
             elect(world.any(candidates));
         }
@@ -74,7 +76,11 @@ private long committedAt;
     }
 
     private boolean mayLead(Member member) {
-        return member.isEligible && !member.believesItLeads && voters.contains(member.server.name) && member.stored.last == last() && hasQuorum(member);
+        return member.isEligible
+                && !member.believesItLeads
+                && voters.contains(member.server.name)
+                && member.stored.last == last()
+                && hasQuorum(member);
     }
 
     private long last() {
@@ -86,7 +92,9 @@ private long committedAt;
     }
 
     private List<Member> quorumOf(Member member) {
-        return members.values().stream().filter(other -> voters.contains(other.server.name) && reaches(member, other)).toList();
+        return members.values().stream()
+                .filter(other -> voters.contains(other.server.name) && reaches(member, other))
+                .toList();
     }
 
     private boolean hasQuorum(Member member) {
@@ -95,14 +103,18 @@ private long committedAt;
 
     /** Appends if a majority can take the entry: one that waits for a checkpoint cannot. */
     private boolean append(Member from, byte @Nullable [] block) {
-        List<Member> able = quorumOf(from).stream().filter(other -> other.stored.last >= from.stored.forgotten).toList();
+        List<Member> able = quorumOf(from).stream()
+                .filter(other -> other.stored.last >= from.stored.forgotten)
+                .toList();
         if (able.size() <= voters.size() / 2) {
-            quorumOf(from).stream().filter(other -> !able.contains(other)).forEach(other -> other.askForCheckpoint(from.stored.forgotten));
+            quorumOf(from).stream()
+                    .filter(other -> !able.contains(other))
+                    .forEach(other -> other.askForCheckpoint(from.stored.forgotten));
             return false;
         }
         committed.add(new Entry(term, block));
         from.stored.last = last();
-committedAt = world.nanoTime();
+        committedAt = world.nanoTime();
         able.forEach(other -> other.stored.last = last());
         return true;
     }
@@ -118,15 +130,17 @@ committedAt = world.nanoTime();
     }
 
     void endTerm() {
-endTerm(world.random.nextInt(4) == 0);
-}
+        endTerm(world.random.nextInt(4) == 0);
+    }
 
-private void endTerm(boolean tellsLate) {
+    private void endTerm(boolean tellsLate) {
         Member old = leader;
         if (old == null) {
             return;
         }
-        List<Member> holders = members.values().stream().filter(member -> member.stored.last == last()).toList();
+        List<Member> holders = members.values().stream()
+                .filter(member -> member.stored.last == last())
+                .toList();
         for (int count = world.random.nextInt(proposed.size() + 1); count > 0; count--) {
             committed.add(new Entry(term, proposed.remove()));
         }
@@ -208,12 +222,16 @@ private void endTerm(boolean tellsLate) {
                 return CompletableFuture.failedFuture(new ForgottenException(stored.forgotten));
             }
             if (known <= after.index()) {
-return CompletableFuture.completedFuture(new CommittedBlocks(List.of(), after));
-}
-int end = (int) Math.min(known, after.index() + 1 + world.random.nextInt(20));
+                return CompletableFuture.completedFuture(new CommittedBlocks(List.of(), after));
+            }
+            int end = (int) Math.min(known, after.index() + 1 + world.random.nextInt(20));
             List<ByteBuffer> blocks = committed.subList((int) after.index() + 1, end + 1).stream()
-                    .map(Entry::block).filter(Objects::nonNull).map(ByteBuffer::wrap).toList();
-            return CompletableFuture.completedFuture(new CommittedBlocks(blocks, new LogMark(committed.get(end).term, end)));
+                    .map(Entry::block)
+                    .filter(Objects::nonNull)
+                    .map(ByteBuffer::wrap)
+                    .toList();
+            return CompletableFuture.completedFuture(
+                    new CommittedBlocks(blocks, new LogMark(committed.get(end).term, end)));
         }
 
         @Override
@@ -234,7 +252,8 @@ int end = (int) Math.min(known, after.index() + 1 + world.random.nextInt(20));
             CompletableFuture<Void> done = new CompletableFuture<>();
             world.at(world.soon(20), () -> {
                 if (leader == this && mayLead(members.get(name)) && world.random.nextInt(8) > 0) {
-                    endTerm(false); elect(members.get(name));
+                    endTerm(false);
+                    elect(members.get(name));
                     done.complete(null);
                 } else {
                     done.completeExceptionally(new IOException(name + " stays a follower"));
@@ -255,7 +274,13 @@ int end = (int) Math.min(known, after.index() + 1 + world.random.nextInt(20));
                     .filter(other -> leader == this && other != this)
                     .map(other -> new GroupStatus.Follower(other.server.name, last() - other.stored.last, 0))
                     .toList();
-            return new GroupStatus(term, leader != null && reaches(this, leader) ? leader.server.name : null, known, Set.copyOf(voters), followers, null);
+            return new GroupStatus(
+                    term,
+                    leader != null && reaches(this, leader) ? leader.server.name : null,
+                    known,
+                    Set.copyOf(voters),
+                    followers,
+                    null);
         }
 
         @Override

@@ -1,20 +1,21 @@
 package dev.natsbroker.broker.jetstream.simulation;
 
-import java.util.ArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.replication.Consensus;
-import dev.natsbroker.broker.disk.DiskFile;
-import java.time.Duration;
+import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.io.IOException;
-import tools.jackson.databind.JsonNode;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.nio.file.Path;
-import dev.natsbroker.broker.replication.ReplicatedLog;
-import dev.natsbroker.broker.disk.SimulatedDisk;
 import java.util.TreeMap;
-import java.io.UncheckedIOException;
-import static org.assertj.core.api.Assertions.assertThat;
+import tools.jackson.databind.JsonNode;
 
 /** One history of three to five servers: a client works while faults happen, then everything heals and each replica is checked. */
 final class ClusterSimulation {
@@ -67,7 +68,9 @@ final class ClusterSimulation {
         world.cutOff.clear();
         awaitHealth();
         ledgers.forEach(this::audit);
-        assertThat(world.faults).filteredOn(fault -> !hasBadDisk || !fault.startsWith(FRAGILE)).isEmpty();
+        assertThat(world.faults)
+                .filteredOn(fault -> !hasBadDisk || !fault.startsWith(FRAGILE))
+                .isEmpty();
         assertThat(groups.keySet()).filteredOn(name -> name.endsWith("meta")).hasSize(1);
         return ledgers.stream().mapToInt(Ledger::acknowledged).sum();
     }
@@ -79,7 +82,11 @@ final class ClusterSimulation {
         Consensus consensus = new Consensus() {
             @Override
             public ReplicatedLog open(Membership membership, ReplicatedLog.Listener listener) {
-                return groups.computeIfAbsent(membership.group(), group -> new AdversarialGroup(world, membership.founders().keySet())).open(server, listener);
+                return groups.computeIfAbsent(
+                                membership.group(),
+                                group -> new AdversarialGroup(
+                                        world, membership.founders().keySet()))
+                        .open(server, listener);
             }
 
             @Override
@@ -95,21 +102,32 @@ final class ClusterSimulation {
     private void disturb(SimulatedServer server, Ledger ledger) {
         switch (world.random.nextInt(20)) {
             case 0, 1, 2 -> crash(server);
-            case 3 -> List.copyOf(world.servers.values()).stream().filter(any -> world.random.nextInt(3) > 0).forEach(this::crash);
+            case 3 ->
+                List.copyOf(world.servers.values()).stream()
+                        .filter(any -> world.random.nextInt(3) > 0)
+                        .forEach(this::crash);
             case 4 -> {
                 world.tell("stop " + server.name);
                 server.stop();
                 restartLater(server, false);
             }
-            case 5 -> server.pausedUntil = world.nanoTime() + world.random.nextLong(Duration.ofSeconds(4).toNanos());
+            case 5 ->
+                server.pausedUntil = world.nanoTime()
+                        + world.random.nextLong(Duration.ofSeconds(4).toNanos());
             case 6, 7 -> {
                 world.tell("cut off " + server.name);
                 world.cutOff.add(server.name);
-                world.after(Duration.ofMillis(world.random.nextInt(4_000)), Runnable::run, () -> world.cutOff.remove(server.name));
+                world.after(
+                        Duration.ofMillis(world.random.nextInt(4_000)),
+                        Runnable::run,
+                        () -> world.cutOff.remove(server.name));
             }
             case 8, 9, 10 -> world.any(groups.values()).endTerm();
             case 11, 12 -> client.order("STREAM.LEADER.STEPDOWN." + ledger.kind, "");
-            case 13, 14, 15 -> client.order("STREAM.UPDATE." + ledger.kind, ledger.config(world.random.nextInt(hasBadDisk ? 3 : 1, size + 1)));
+            case 13, 14, 15 ->
+                client.order(
+                        "STREAM.UPDATE." + ledger.kind,
+                        ledger.config(world.random.nextInt(hasBadDisk ? 3 : 1, size + 1)));
             case 16 -> client.order("STREAM.PEER.REMOVE." + ledger.kind, "{'peer':'" + server.name + "'}");
             case 17 -> client.order("STREAM.CANCEL_MOVE." + ledger.kind, "");
             case 18 -> {
@@ -172,8 +190,12 @@ final class ClusterSimulation {
     private void awaitHealth() {
         for (SimulatedServer server : world.servers.values()) {
             ClusterFigures figures = server.figures();
-            for (int i = 0; figures.metaProblem() != null || !figures.streamProblems().isEmpty(); i++) {
-                assertThat(i).as("%s stays unwell: %s", server.name, figures.metaProblem() + " " + figures.streamProblems()).isLessThan(120);
+            for (int i = 0;
+                    figures.metaProblem() != null || !figures.streamProblems().isEmpty();
+                    i++) {
+                assertThat(i)
+                        .as("%s stays unwell: %s", server.name, figures.metaProblem() + " " + figures.streamProblems())
+                        .isLessThan(120);
                 world.runFor(Duration.ofMillis(500));
                 figures = server.figures();
             }
@@ -181,7 +203,12 @@ final class ClusterSimulation {
     }
 
     private JsonNode serversOf(Ledger ledger) {
-        return client.insist("STREAM.INFO." + ledger.kind, "", info -> info.path("cluster").has("leader") && !info.path("cluster").has("desired")).path("cluster");
+        return client.insist(
+                        "STREAM.INFO." + ledger.kind,
+                        "",
+                        info -> info.path("cluster").has("leader")
+                                && !info.path("cluster").has("desired"))
+                .path("cluster");
     }
 
     private void audit(Ledger ledger) {
@@ -189,7 +216,9 @@ final class ClusterSimulation {
         String ofLeader = ledger.audit();
         for (String follower : followers) {
             for (int i = 0; !serversOf(ledger).path("leader").asString().equals(follower); i++) {
-                assertThat(i).as("%s does not take over %s", follower, ledger.kind).isLessThan(200);
+                assertThat(i)
+                        .as("%s does not take over %s", follower, ledger.kind)
+                        .isLessThan(200);
                 client.order("STREAM.LEADER.STEPDOWN." + ledger.kind, "{'placement':{'preferred':'" + follower + "'}}");
                 world.runFor(Duration.ofMillis(200));
             }

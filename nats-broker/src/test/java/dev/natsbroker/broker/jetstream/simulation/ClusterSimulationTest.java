@@ -1,13 +1,15 @@
 package dev.natsbroker.broker.jetstream.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import tools.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.stream.LongStream;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /** More seeds: {@code -Dsimulation.first=1000 -Dsimulation.seeds=10000}. */
 class ClusterSimulationTest {
@@ -27,7 +29,10 @@ class ClusterSimulationTest {
             simulation.run();
         } catch (RuntimeException | AssertionError e) {
             List<String> story = simulation.world.story;
-            throw new AssertionError("Seed " + seed + ":\n" + String.join("\n", story.subList(Math.max(0, story.size() - STORY_LINES), story.size())), e);
+            throw new AssertionError(
+                    "Seed " + seed + ":\n"
+                            + String.join("\n", story.subList(Math.max(0, story.size() - STORY_LINES), story.size())),
+                    e);
         }
     }
 
@@ -43,13 +48,38 @@ class ClusterSimulationTest {
     @Test
     void shouldAnswerDirectGetsFromAReplicaWhileThereIsNoLeader() {
         ClusterSimulation cluster = new ClusterSimulation(1).found();
-        JsonNode created = cluster.client.insist("STREAM.CREATE.s", "{'name':'s','num_replicas':3,'allow_direct':true}", any -> true);
+        JsonNode created = cluster.client.insist(
+                "STREAM.CREATE.s", "{'name':'s','num_replicas':3,'allow_direct':true}", any -> true);
         cluster.client.gather("s", "value", ack -> !ack.json().has("error"));
         cluster.world.runFor(Duration.ofSeconds(2));
 
         String follower = created.at("/cluster/replicas/0/name").asString();
-        cluster.world.servers.values().stream().filter(server -> !server.name.equals(follower)).forEach(SimulatedServer::kill);
+        cluster.world.servers.values().stream()
+                .filter(server -> !server.name.equals(follower))
+                .forEach(SimulatedServer::kill);
 
-        assertThat(cluster.client.gather("$JS.API.DIRECT.GET.s.s", "", any -> true)).extracting(SimulatedClient.Heard::payload).containsExactly("value");
+        assertThat(cluster.client.gather("$JS.API.DIRECT.GET.s.s", "", any -> true))
+                .extracting(SimulatedClient.Heard::payload)
+                .containsExactly("value");
+    }
+
+    @Test
+    void shouldBelieveNoNonsenseOfAnotherServer() {
+        ClusterSimulation cluster = new ClusterSimulation(2).found();
+        SimulatedServer sender = cluster.world.servers.get("S1");
+        String id = sender.figures().meta().status().group().split("-")[0];
+
+        for (int length = 0; length < 300; length++) {
+            byte[] nonsense = new byte[length];
+            cluster.world.random.nextBytes(nonsense);
+            sender.broadcast("heartbeat", length % 2 == 0 ? nonsense : "{}".getBytes(StandardCharsets.UTF_8));
+            sender.broadcast("calls-" + id, nonsense);
+        }
+
+        cluster.client.insist("STREAM.CREATE.s", "{'name':'s','num_replicas':3}", any -> true);
+        assertThat(cluster.world.story)
+                .filteredOn(line -> line.contains("S2 WARN") && line.contains("its heartbeat cannot be read"))
+                .hasSize(1);
+        assertThat(cluster.world.faults).isEmpty();
     }
 }

@@ -1,15 +1,16 @@
 package dev.natsbroker.broker.jetstream.simulation;
 
-import java.util.ArrayList;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import tools.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import static org.assertj.core.api.Assertions.assertThat;
+import tools.jackson.databind.JsonNode;
 
 /** One stream of a simulation: what the client does with it, what it was told, and what has to be there because of that. */
 final class Ledger {
@@ -55,12 +56,14 @@ final class Ledger {
 
     /** The duplicate window is longer than any clock is wrong. */
     String config(int replicas) {
-        return "{'name':'%s','num_replicas':%d,'allow_direct':true,'duplicate_window':%d,%s}".formatted(kind, replicas, Duration.ofDays(10).toNanos(), kind.settings);
+        return "{'name':'%s','num_replicas':%d,'allow_direct':true,'duplicate_window':%d,%s}"
+                .formatted(kind, replicas, Duration.ofDays(10).toNanos(), kind.settings);
     }
 
     void create(int replicas) {
         client.insist("STREAM.CREATE." + kind, config(replicas), any -> true);
-        String consumer = "{'stream_name':'" + kind + "','config':{'durable_name':'c','ack_policy':'explicit','ack_wait':1000000000}}";
+        String consumer = "{'stream_name':'" + kind
+                + "','config':{'durable_name':'c','ack_policy':'explicit','ack_wait':1000000000}}";
         client.insist("CONSUMER.CREATE." + kind + ".c", consumer, any -> true);
     }
 
@@ -73,7 +76,11 @@ final class Ledger {
         if (choice < 4) {
             pull();
         } else if (choice < 6) {
-            client.ask("$JS.API.DIRECT.GET." + kind + '.' + kind, List.of(), "", answer -> learn(answer.sequence(), answer.payload()));
+            client.ask(
+                    "$JS.API.DIRECT.GET." + kind + '.' + kind,
+                    List.of(),
+                    "",
+                    answer -> learn(answer.sequence(), answer.payload()));
         } else if (choice < 8 && kind == Kind.REGISTER) {
             readLatest();
         } else if (choice < 8 && kind == Kind.LOG) {
@@ -98,7 +105,9 @@ final class Ledger {
 
     private void learn(long sequence, String text) {
         if (sequence > 0) {
-            require(known.computeIfAbsent(sequence, any -> text).equals(text), "sequence " + sequence + " was given twice");
+            require(
+                    known.computeIfAbsent(sequence, any -> text).equals(text),
+                    "sequence " + sequence + " was given twice");
             require(sequences.computeIfAbsent(text, any -> sequence) == sequence, text + " was stored twice");
         }
     }
@@ -107,29 +116,45 @@ final class Ledger {
         sent.add(text);
         long expected = last();
         String id = "Nats-Msg-Id: " + text;
-        client.ask(kind.name(), kind == Kind.REGISTER ? List.of(id, "Nats-Expected-Last-Subject-Sequence: " + expected) : List.of(id), text, answer -> {
-            JsonNode ack = answer.json();
-            if (!ack.has("error")) {
-                learn(ack.path("seq").asLong(), text);
-                require(kind != Kind.REGISTER || ack.has("duplicate") || ack.path("seq").asLong() == expected + 1, text + " has overwritten another");
-            }
-        });
+        client.ask(
+                kind.name(),
+                kind == Kind.REGISTER ? List.of(id, "Nats-Expected-Last-Subject-Sequence: " + expected) : List.of(id),
+                text,
+                answer -> {
+                    JsonNode ack = answer.json();
+                    if (!ack.has("error")) {
+                        learn(ack.path("seq").asLong(), text);
+                        require(
+                                kind != Kind.REGISTER
+                                        || ack.has("duplicate")
+                                        || ack.path("seq").asLong() == expected + 1,
+                                text + " has overwritten another");
+                    }
+                });
     }
 
     private void publishBatch() {
         String batch = "batch-" + batches++;
         for (int i = 1; i <= BATCH; i++) {
-            List<String> headers = new ArrayList<>(List.of("Nats-Msg-Id: " + batch + '-' + i, "Nats-Batch-Id: " + batch, "Nats-Batch-Sequence: " + i));
+            List<String> headers = new ArrayList<>(
+                    List.of("Nats-Msg-Id: " + batch + '-' + i, "Nats-Batch-Id: " + batch, "Nats-Batch-Sequence: " + i));
             if (i == BATCH) {
                 headers.add("Nats-Batch-Commit: 1");
             }
-            client.ask(kind.name(), headers, batch + '-' + i, answer -> learn(answer.json().path("seq").asLong(0), batch + '-' + BATCH));
+            client.ask(
+                    kind.name(),
+                    headers,
+                    batch + '-' + i,
+                    answer -> learn(answer.json().path("seq").asLong(0), batch + '-' + BATCH));
         }
     }
 
     private void purge(long below) {
         purgeAsked = Math.max(purgeAsked, below);
-        client.ask("$JS.API.STREAM.PURGE." + kind, List.of(), "{'seq':" + below + "}",
+        client.ask(
+                "$JS.API.STREAM.PURGE." + kind,
+                List.of(),
+                "{'seq':" + below + "}",
                 answer -> purgeDone = answer.json().has("error") ? purgeDone : Math.max(purgeDone, below));
     }
 
@@ -137,7 +162,11 @@ final class Ledger {
         long atLeast = last();
         client.ask("$JS.API.STREAM.MSG.GET." + kind, List.of(), "{'last_by_subj':'" + kind + "'}", answer -> {
             int code = answer.json().at("/error/err_code").asInt(0);
-            require(code == 10008 || code == 10118 || answer.json().at("/message/seq").asLong(0) >= atLeast, "a read has missed " + atLeast + ": " + answer);
+            require(
+                    code == 10008
+                            || code == 10118
+                            || answer.json().at("/message/seq").asLong(0) >= atLeast,
+                    "a read has missed " + atLeast + ": " + answer);
         });
     }
 
@@ -147,9 +176,13 @@ final class Ledger {
             if (!delivery.reply().isEmpty()) {
                 long sequence = Long.parseLong(delivery.reply().split("\\.")[5]);
                 learn(sequence, delivery.payload());
-                require(!confirmedBefore.contains(sequence), sequence + " came again after its acknowledgement was confirmed");
+                require(
+                        !confirmedBefore.contains(sequence),
+                        sequence + " came again after its acknowledgement was confirmed");
                 handled.add(sequence);
-                world.at(world.soon(20), () -> client.ask(delivery.reply(), List.of(), "+ACK", answer -> confirmed.add(sequence)));
+                world.at(
+                        world.soon(20),
+                        () -> client.ask(delivery.reply(), List.of(), "+ACK", answer -> confirmed.add(sequence)));
             }
         });
     }
@@ -157,17 +190,28 @@ final class Ledger {
     /** Checks what the present leader holds; returns it, to be compared with the other replicas. */
     String audit() {
         TreeMap<Long, String> held = new TreeMap<>();
-        client.gather("$JS.API.DIRECT.GET." + kind, "{'seq':1,'batch':10000}", answer -> answer.headers().matches("(?s)NATS/1.0 (204|404).*")).stream()
+        client
+                .gather(
+                        "$JS.API.DIRECT.GET." + kind,
+                        "{'seq':1,'batch':10000}",
+                        answer -> answer.headers().matches("(?s)NATS/1.0 (204|404).*"))
+                .stream()
                 .filter(answer -> answer.sequence() > 0)
                 .forEach(answer -> held.put(answer.sequence(), answer.payload()));
         held.forEach(this::learn);
         assertThat(held.values()).allMatch(text -> sent.contains(text) || text.startsWith("batch-"));
-        assertThat(held.keySet()).as("%s", kind).containsAll(known.keySet().stream().filter(this::mustStay).toList()).noneMatch(this::mustBeGone);
+        assertThat(held.keySet())
+                .as("%s", kind)
+                .containsAll(known.keySet().stream().filter(this::mustStay).toList())
+                .noneMatch(this::mustBeGone);
         held.forEach((sequence, text) -> require(
-                !text.matches("batch-.*-1") || text.replaceAll("1$", "" + BATCH).equals(held.get(sequence + BATCH - 1)), "half of " + text));
+                !text.matches("batch-.*-1") || text.replaceAll("1$", "" + BATCH).equals(held.get(sequence + BATCH - 1)),
+                "half of " + text));
         JsonNode consumer = client.insist("CONSUMER.INFO." + kind + ".c", "", any -> true);
         long floor = consumer.at("/ack_floor/stream_seq").asLong();
-        assertThat(handled).as("what the consumer of %s has passed", kind).containsAll(held.headMap(floor + 1).keySet());
+        assertThat(handled)
+                .as("what the consumer of %s has passed", kind)
+                .containsAll(held.headMap(floor + 1).keySet());
         return held + " " + floor + " " + consumer.at("/delivered/stream_seq") + " " + consumer.get("num_ack_pending");
     }
 

@@ -1,20 +1,20 @@
 package dev.natsbroker.broker.jetstream.simulation;
 
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
-import java.time.Duration;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.OutboundMessage;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
-import tools.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import dev.natsbroker.broker.message.OutboundMessage;
-import java.util.regex.Pattern;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.nio.charset.StandardCharsets;
-import dev.natsbroker.broker.message.Message;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /** A client whose messages reach all servers on one side of a partition. JSON is written with single quotes. */
 final class SimulatedClient {
@@ -44,10 +44,11 @@ final class SimulatedClient {
 
     void hear(Message message) {
         int body = message.bodyOffset();
-        inboxes.get(text(message, message.subjectOffset(), message.subjectLength())).accept(new Heard(
-                text(message, message.replyOffset(), message.replyLength()),
-                text(message, body, message.headersLength()),
-                text(message, body + message.headersLength(), message.bodyLength() - message.headersLength())));
+        inboxes.get(text(message, message.subjectOffset(), message.subjectLength()))
+                .accept(new Heard(
+                        text(message, message.replyOffset(), message.replyLength()),
+                        text(message, body, message.headersLength()),
+                        text(message, body + message.headersLength(), message.bodyLength() - message.headersLength())));
     }
 
     private static String text(Message message, int offset, int length) {
@@ -59,9 +60,14 @@ final class SimulatedClient {
         String inbox = "_R." + inboxes.size();
         inboxes.put(inbox, answers);
         String block = headers.isEmpty() ? "" : "NATS/1.0\r\n" + String.join("\r\n", headers) + "\r\n\r\n";
-        OutboundMessage message = new OutboundMessage().to(bytes(subject)).reply(bytes(inbox), 0, inbox.length()).body(bytes(block), bytes(body.replace('\'', '"')));
+        OutboundMessage message = new OutboundMessage()
+                .to(bytes(subject))
+                .reply(bytes(inbox), 0, inbox.length())
+                .body(bytes(block), bytes(body.replace('\'', '"')));
         boolean side = world.cutOff.contains(world.any(world.servers.keySet()));
-        world.servers.values().stream().filter(server -> server.isAlive() && world.cutOff.contains(server.name) == side).forEach(server -> server.publish(message));
+        world.servers.values().stream()
+                .filter(server -> server.isAlive() && world.cutOff.contains(server.name) == side)
+                .forEach(server -> server.publish(message));
     }
 
     private static byte[] bytes(String text) {
@@ -76,7 +82,8 @@ final class SimulatedClient {
 
     /** Asks the API until an answer is as wanted. */
     JsonNode insist(String name, String body, Predicate<JsonNode> isWanted) {
-        List<Heard> answers = gather("$JS.API." + name, body, answer -> !answer.json().has("error") && isWanted.test(answer.json()));
+        List<Heard> answers =
+                gather("$JS.API." + name, body, answer -> !answer.json().has("error") && isWanted.test(answer.json()));
         return answers.get(answers.size() - 1).json();
     }
 

@@ -1,63 +1,64 @@
 package dev.natsbroker.broker.jetstream.simulation;
 
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.config.JetStreamAccountOptions;
+import dev.natsbroker.broker.config.JetStreamOptions;
+import dev.natsbroker.broker.config.LimitOptions;
+import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.api.ApiContext;
-import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.jetstream.api.JetStreamApi;
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.cluster.ClusterParts;
-import java.util.stream.Collectors;
-import java.util.concurrent.CompletableFuture;
-import dev.natsbroker.broker.replication.Consensus;
-import java.util.function.Consumer;
-import dev.natsbroker.broker.message.DeliveryBatch;
-import java.time.Duration;
-import java.util.concurrent.Executor;
-import dev.natsbroker.broker.jetstream.store.file.FileStoreOptions;
-import java.util.HashMap;
-import java.io.IOException;
-import java.time.Instant;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
-import dev.natsbroker.broker.config.JetStreamAccountOptions;
-import dev.natsbroker.broker.jetstream.api.JetStreamApi;
 import dev.natsbroker.broker.jetstream.engine.JetStreamInterceptor;
-import dev.natsbroker.broker.config.JetStreamOptions;
-import dev.natsbroker.broker.jetstream.journal.JournalOptions;
-import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.jetstream.engine.LaneFactory;
+import dev.natsbroker.broker.jetstream.engine.ServerNames;
+import dev.natsbroker.broker.jetstream.engine.StorageParts;
+import dev.natsbroker.broker.jetstream.journal.JournalOptions;
+import dev.natsbroker.broker.jetstream.journal.SyncExecutor;
+import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
+import dev.natsbroker.broker.jetstream.model.Nuid;
+import dev.natsbroker.broker.jetstream.peer.Surroundings;
+import dev.natsbroker.broker.jetstream.store.file.FileStoreOptions;
+import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.LaneIntake;
-import dev.natsbroker.broker.config.LimitOptions;
-import java.util.List;
-import java.util.Map;
+import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
-import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.message.OutboundMessage;
-import java.nio.file.Path;
+import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.replication.Consensus;
 import dev.natsbroker.broker.replication.PeerNetwork;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.RouterPublishers;
+import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
-import dev.natsbroker.broker.jetstream.engine.ServerNames;
-import java.util.Set;
-import dev.natsbroker.broker.disk.SimulatedDisk;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import dev.natsbroker.broker.jetstream.engine.StorageParts;
-import dev.natsbroker.broker.jetstream.peer.Surroundings;
-import dev.natsbroker.broker.jetstream.journal.SyncExecutor;
-import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.message.Subscription;
+import java.util.stream.Collectors;
 
 /** One life of a server over a simulated disk: the engine, its API and its part in the cluster. It ends when the disk's image is taken. */
 final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
 
     static final Path STORE = Path.of("/data").toAbsolutePath();
 
-    private static final JournalOptions JOURNAL = new JournalOptions(8_192, 1_024, 4_096, 8, 1, SyncPolicy.ALWAYS, Duration.ofSeconds(1));
+    private static final JournalOptions JOURNAL =
+            new JournalOptions(8_192, 1_024, 4_096, 8, 1, SyncPolicy.ALWAYS, Duration.ofSeconds(1));
     private static final FileStoreOptions SMALL_FILES = new FileStoreOptions(1_024, 256, 1 << 20, 2);
-private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
+    private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
 
     final String name;
     final SimulatedDisk disk;
@@ -67,9 +68,9 @@ private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
     private final Account account = new Account("A", false);
     private final Map<String, Receiver> receivers = new HashMap<>();
     /** When the last message arrives at each server: none overtakes it. */
-private final Map<String, Long> arrivals = new HashMap<>();
+    private final Map<String, Long> arrivals = new HashMap<>();
 
-private final Router ofClient;
+    private final Router ofClient;
     private final Duration clockError;
     private final Lane control;
     private ClusterNode node;
@@ -91,18 +92,54 @@ private final Router ofClient;
     }
 
     void start(Consensus consensus, int expected, Consumer<Message> client) throws IOException {
-        JetStreamOptions options = JetStreamOptions.builder().enabled(true).storeDirectory(STORE).maxFileBytes(1L << 40).maxMemoryBytes(1L << 20).build();
+        JetStreamOptions options = JetStreamOptions.builder()
+                .enabled(true)
+                .storeDirectory(STORE)
+                .maxFileBytes(1L << 40)
+                .maxMemoryBytes(1L << 20)
+                .build();
         LaneFactory lanes = new LaneFactory(
-                options, List.of(new SimulatedThread(world, this)), List.of(new RouterPublishers(router(1))), this, world.random, this, JetStreamInterceptor.NONE);
+                options,
+                List.of(new SimulatedThread(world, this)),
+                List.of(new RouterPublishers(router(1))),
+                this,
+                world.random,
+                this,
+                JetStreamInterceptor.NONE);
         LaneIntake intake = lanes.intake(control);
         JetStream engine = JetStream.start(new JetStream.Setup(
-                options, new ServerNames(name, name, null), LimitOptions.defaults(), control, intake, lanes, false, this, world.random, this, disk, storage()));
-        node = new ClusterNode(engine, new ClusterParts(
-                this, consensus, world, world.any(List.of(500, 4_000, 100_000)), () -> surroundings(expected), List::of, (in, advisory) -> {}));
+                options,
+                new ServerNames(name, name, null),
+                LimitOptions.defaults(),
+                control,
+                intake,
+                lanes,
+                false,
+                this,
+                world.random,
+                this,
+                disk,
+                storage()));
+        node = new ClusterNode(
+                engine,
+                new ClusterParts(
+                        this,
+                        consensus,
+                        world,
+                        world.any(List.of(500, 4_000, 100_000)),
+                        () -> surroundings(expected),
+                        List::of,
+                        unknown -> {},
+                        (in, advisory) -> {}));
         control.execute(() -> {
             RouterPublishers publishers = new RouterPublishers(router(2));
-            ApiContext context = new ApiContext(control, intake, this, new Nuid(world.random)::next, this, options, name, "2.15.1");
-            new JetStreamApi(context, publishers::of, node).serve(account, engine.enable(account, JetStreamAccountOptions.unlimited()).join());
+            ApiContext context =
+                    new ApiContext(control, intake, this, new Nuid(world.random)::next, this, options, name, "2.15.1");
+            new JetStreamApi(context, publishers::of, node)
+                    .serve(
+                            account,
+                            engine.enable(account, JetStreamAccountOptions.unlimited())
+                                    .join());
             control.atBatchEnd(publishers::flush);
             node.start();
         });
@@ -112,7 +149,8 @@ private final Router ofClient;
             }
             return true;
         };
-        account.interest().add(new Subscription(replies, "_R.>".getBytes(StandardCharsets.UTF_8), null, new byte[] {'1'}));
+        account.interest()
+                .add(new Subscription(replies, "_R.>".getBytes(StandardCharsets.UTF_8), null, new byte[] {'1'}));
     }
 
     private StorageParts storage() {
@@ -139,7 +177,10 @@ private final Router ofClient;
     }
 
     private Surroundings surroundings(int expected) {
-        Set<String> connected = world.servers.values().stream().filter(other -> world.connects(this, other)).map(other -> other.name).collect(Collectors.toSet());
+        Set<String> connected = world.servers.values().stream()
+                .filter(other -> world.connects(this, other))
+                .map(other -> other.name)
+                .collect(Collectors.toSet());
         return new Surroundings("C", expected, connected.size(), connected, Surroundings.Gateways.NONE);
     }
 
@@ -175,13 +216,19 @@ private final Router ofClient;
     public void send(String server, String topic, byte[] message) {
         SimulatedServer other = world.servers.get(server);
         if (other != null && world.connects(this, other)) {
-            world.at(arrivals.merge(server, world.soon(3), Math::max), () -> other.receivers.getOrDefault(topic, (from, lost) -> {}).receive(name, message));
+            world.at(
+                    arrivals.merge(server, world.soon(3), Math::max),
+                    () -> other.receivers
+                            .getOrDefault(topic, (from, lost) -> {})
+                            .receive(name, message));
         }
     }
 
     @Override
     public void broadcast(String topic, byte[] message) {
-        world.servers.keySet().stream().filter(server -> !server.equals(name)).forEach(server -> send(server, topic, message));
+        world.servers.keySet().stream()
+                .filter(server -> !server.equals(name))
+                .forEach(server -> send(server, topic, message));
     }
 
     @Override
@@ -194,7 +241,10 @@ private final Router ofClient;
     public void write(Level level, String text) {
         if (isAlive() && text.contains("JetStream")) {
             world.tell(name + " " + level + " " + text);
-            if (level == Level.ERROR || level == Level.FATAL || text.contains(" is damaged") || text.contains(" has failed")) {
+            if (level == Level.ERROR
+                    || level == Level.FATAL
+                    || text.contains(" is damaged")
+                    || text.contains(" has failed")) {
                 world.faults.add(name + " " + text);
             }
         }

@@ -1,12 +1,13 @@
 package dev.natsbroker.broker.jetstream.simulation;
 
+import dev.natsbroker.broker.lane.LaneHost;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import dev.natsbroker.broker.lane.LaneHost;
 import java.util.concurrent.TimeUnit;
+
 /** A thread of a server: runs its tasks in order, each a little later, unless the server is paused or gone. */
 final class SimulatedThread implements LaneHost {
 

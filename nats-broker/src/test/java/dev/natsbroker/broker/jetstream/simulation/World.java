@@ -1,20 +1,21 @@
 package dev.natsbroker.broker.jetstream.simulation;
 
+import dev.natsbroker.broker.jetstream.peer.Pace;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.function.BooleanSupplier;
 import java.util.Collection;
 import java.util.Comparator;
-import java.time.Duration;
-import java.util.concurrent.Executor;
 import java.util.List;
 import java.util.Map;
-import dev.natsbroker.broker.jetstream.peer.Pace;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+
 /** The time, the chance and the servers of a simulation. Everything that happens is an event in one queue. */
 final class World implements Pace {
 
@@ -28,7 +29,8 @@ final class World implements Pace {
     final List<String> story = new ArrayList<>();
     final List<String> faults = new ArrayList<>();
 
-    private final Queue<Event> events = new PriorityQueue<>(Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::number));
+    private final Queue<Event> events =
+            new PriorityQueue<>(Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::number));
     private long now;
     private long count;
 

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
-import java.util.HashSet;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.DurableState;
@@ -9,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,9 +81,9 @@ final class Consumers {
     private final Map<Integer, Entry> byId = new LinkedHashMap<>();
     private final TreeSet<String> deletedNames = new TreeSet<>();
     /** The consumers whose files should have been there, unless the journal deletes them. */
-private final Set<Integer> missing = new HashSet<>();
+    private final Set<Integer> missing = new HashSet<>();
 
-private int nextId = 1;
+    private int nextId = 1;
 
     Consumers(StreamCore core, JournalEntries entries, ConsumerStates states) {
         this.core = core;
@@ -138,23 +138,23 @@ private int nextId = 1;
     }
 
     List<Integer> ids() {
-return List.copyOf(byId.keySet());
-}
+        return List.copyOf(byId.keySet());
+    }
 
-/** Notes which of these consumers were not loaded from their own files. */
-void expect(List<Integer> ids) {
-missing.addAll(ids);
-byId.values().stream().filter(entry -> !entry.dirty).forEach(entry -> missing.remove(entry.id));
-}
+    /** Notes which of these consumers were not loaded from their own files. */
+    void expect(List<Integer> ids) {
+        missing.addAll(ids);
+        byId.values().stream().filter(entry -> !entry.dirty).forEach(entry -> missing.remove(entry.id));
+    }
 
-/** Whether any of them is missing; says so once. */
-boolean takeMissing() {
-boolean isAny = !missing.isEmpty();
-missing.clear();
-return isAny;
-}
+    /** Whether any of them is missing; says so once. */
+    boolean takeMissing() {
+        boolean isAny = !missing.isEmpty();
+        missing.clear();
+        return isAny;
+    }
 
-long highestPosition() {
+    long highestPosition() {
         return byId.values().stream().mapToLong(entry -> entry.position).max().orElse(0);
     }
 
@@ -217,9 +217,9 @@ long highestPosition() {
         Path copy = core.files.consumerCopy(state);
         boolean wasThere = disk.exists(state);
         if (wasThere) { // the copy is not forced, and may be older
-core.context.log().assetDamaged(problem);
-}
-FileFrame.putAside(disk, state);
+            core.context.log().assetDamaged(problem);
+        }
+        FileFrame.putAside(disk, state);
         if (disk.exists(copy) && load(copy, true) == null) {
             core.damage.mended("A consumer is read from " + copy + ": " + problem);
         } else if (wasThere) {
@@ -251,9 +251,9 @@ FileFrame.putAside(disk, state);
     void replay(byte type, byte[] bytes, int offset, int length, long position) {
         int id = Bytes.getInt(bytes, offset);
         Entry entry = byId.get(id);
-if (type == JournalEntries.CONSUMER_DELETE) {
-missing.remove(id);
-}
+        if (type == JournalEntries.CONSUMER_DELETE) {
+            missing.remove(id);
+        }
         if (type == JournalEntries.CONSUMER_CREATE) {
             nextId(id + 1);
             if (entry == null) {

@@ -364,11 +364,11 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
     }
 
     /** Finds out whether files have gone missing. */
-public Stocktaking stocktaking() {
-return new Stocktaking(core, consumers, remembered);
-}
+    public Stocktaking stocktaking() {
+        return new Stocktaking(core, consumers, remembered);
+    }
 
-/** Shares {@code cache} with the other streams of the lane, on which this is called. */
+    /** Shares {@code cache} with the other streams of the lane, on which this is called. */
     public void cache(ReadCache cache) {
         core.reader.cache(cache);
     }

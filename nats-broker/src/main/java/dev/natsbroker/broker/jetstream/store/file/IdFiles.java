@@ -68,10 +68,13 @@ final class IdFiles {
     }
 
     List<String> fileNames() {
-return parts.entrySet().stream().map(part -> String.valueOf(files.ids(part.getKey(), part.getValue()).getFileName())).toList();
-}
+        return parts.entrySet().stream()
+                .map(part ->
+                        String.valueOf(files.ids(part.getKey(), part.getValue()).getFileName()))
+                .toList();
+    }
 
-/** Whether all ids are here that are remembered; else the messages tell more. */
+    /** Whether all ids are here that are remembered; else the messages tell more. */
     boolean isComplete() {
         return complete;
     }

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
 import java.util.List;
+
 /**
  * What a checkpoint of a stream consists of, beyond what the stream's own files can tell: who keeps this elsewhere notices files that go missing.
  *

@@ -1,9 +1,10 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
 import dev.natsbroker.broker.jetstream.model.ApiError;
-import java.util.function.Consumer;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
+import java.util.function.Consumer;
+
 /** A stream as direct gets see it: one that runs, or a replica. Called on the lane. */
 public interface ReadableStream {
 

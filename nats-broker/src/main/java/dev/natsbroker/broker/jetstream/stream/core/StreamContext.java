@@ -1,10 +1,8 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
-import java.util.function.Consumer;
 import dev.natsbroker.broker.jetstream.model.ApiError;
-import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** A stream as its parts see it. Called on the lane. */
 public interface StreamContext extends ReadableStream {
@@ -34,24 +32,22 @@ public interface StreamContext extends ReadableStream {
     List<StreamListener> listeners();
 
     @Override
-default boolean isCommitted() {
-return commit().isCommitted();
-}
+    default boolean isCommitted() {
+        return commit().isCommitted();
+    }
 
-@Override
-default boolean isCommitted(long sequence) {
-return commit().isCommitted(sequence);
-}
+    @Override
+    default boolean isCommitted(long sequence) {
+        return commit().isCommitted(sequence);
+    }
 
-@Override
-default void whenDurable(Runnable answer, Consumer<ApiError> onFailure) {
-commit().whenDurable(answer, onFailure);
-}
+    @Override
+    default void whenDurable(Runnable answer, Consumer<ApiError> onFailure) {
+        commit().whenDurable(answer, onFailure);
+    }
 
     /** Whether a consumer needs messages on the subject: if not, a stream with interest retention does not store them. */
     boolean isWanted(byte[] subject, int offset, int length);
-
-    
 
     /** Whether the stream has ended. */
     boolean isClosed();

@@ -71,11 +71,11 @@ public interface StreamHost {
     }
 
     /** Whether it is sure that no other server has taken over the stream. If not, {@code retry} runs when that may have changed. */
-default boolean claimLease(Runnable retry) {
-return true;
-}
+    default boolean claimLease(Runnable retry) {
+        return true;
+    }
 
-/** The servers that hold the stream; null without a cluster. */
+    /** The servers that hold the stream; null without a cluster. */
     default @Nullable ClusterInfo cluster() {
         return null;
     }

@@ -80,8 +80,7 @@ public final class DirectGet {
     private void batch(MessageGetRequest request, Message message) {
         byte[] reply = replyOf(message);
         long last = stream.store().lastSequence();
-        if (stream.isCommitted()
-                || stream.store().isFull()) { // then nobody knows when the rest will be durable
+        if (stream.isCommitted() || stream.store().isFull()) { // then nobody knows when the rest will be durable
             batches.answer(request, Math.min(last, stream.committed()), reply);
         } else {
             stream.whenDurable(() -> batches.answer(request, last, reply), why -> notDurable(reply));
