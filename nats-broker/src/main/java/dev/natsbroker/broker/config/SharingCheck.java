@@ -121,7 +121,10 @@ public final class SharingCheck {
     /** Whether what is imported comes, over the imports of the account that exports it, from where it goes. */
     private boolean formsCycle(String importer, byte[] local, ImportOptions imported, Set<ImportOptions> seen) {
         AccountOptions exporter = accounts.get(imported.account());
-        if (exporter == null || imported.account().equals(importer) || !seen.add(imported)) {
+        if (exporter == null
+                || exporter.imports().isEmpty()
+                || imported.account().equals(importer)
+                || !seen.add(imported)) {
             return false;
         }
         byte[] subject =

@@ -16,6 +16,7 @@ public final class DeliveryBatch {
     private final List<BatchedOutput> touched = new ArrayList<>();
     private final List<BatchedOutput> touchedElsewhere = new ArrayList<>();
     private long stallNanos;
+    private byte[] subjectSpace = new byte[256];
 
     /**
      * A batch of the thread number {@code index}; numbers are unique within a broker and start at 0.
@@ -79,5 +80,13 @@ public final class DeliveryBatch {
         long nanos = stallNanos;
         stallNanos = 0;
         return nanos;
+    }
+
+    /** At least {@code length} bytes for the subject that a message has for one receiver; valid until the next call. */
+    public byte[] subjectSpace(int length) {
+        if (subjectSpace.length < length) {
+            subjectSpace = new byte[2 * length];
+        }
+        return subjectSpace;
     }
 }

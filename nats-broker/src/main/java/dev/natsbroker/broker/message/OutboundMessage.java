@@ -11,7 +11,7 @@ import java.util.Arrays;
  */
 public final class OutboundMessage {
     private final Message view = new Message();
-    private byte[] bytes = new byte[1024];
+    private byte[] bytes = new byte[128];
     private int length;
     private int subjectLength;
     private int replyOffset;

@@ -55,8 +55,43 @@ public final class SubjectPairing {
 
     /** The subject on the second side that goes with one that the first pattern matches. */
     public byte[] map(byte[] subject, int offset, int length) {
-        byte[][] tokens = Side.split(subject, offset, length);
-        return join(tokens);
+        byte[] target = new byte[roomFor(length)];
+        return Arrays.copyOf(target, map(subject, offset, length, target));
+    }
+
+    /** How long a subject of {@code length} bytes is on the second side at most. */
+    public int roomFor(int length) {
+        return to.pattern.length + length * to.wildcards; // a wildcard may be named more than once
+    }
+
+    /** The same without garbage: writes the subject into {@code target}, which has {@link #roomFor} it, and returns its length. */
+    public int map(byte[] subject, int offset, int length, byte[] target) {
+        int end = offset + length;
+        int at = 0;
+        for (int i = 0; i < to.shown.length; i++) {
+            if (i > 0) {
+                target[at++] = '.';
+            }
+            int number = to.numbers[i];
+            if (number == Side.LITERAL) {
+                System.arraycopy(to.shown[i], 0, target, at, to.shown[i].length);
+                at += to.shown[i].length;
+            } else {
+                int start = tokenStart(subject, offset, end, from.indexOf(number));
+                int stop = number == Side.THE_REST ? end : Subjects.tokenEnd(subject, start, end);
+                System.arraycopy(subject, start, target, at, stop - start);
+                at += stop - start;
+            }
+        }
+        return at;
+    }
+
+    private static int tokenStart(byte[] subject, int offset, int end, int index) {
+        int start = offset;
+        for (int i = 0; i < index; i++) {
+            start = Math.min(end, Subjects.tokenEnd(subject, start, end) + 1);
+        }
+        return start;
     }
 
     /**
@@ -150,11 +185,14 @@ public final class SubjectPairing {
         private final byte[] pattern;
         private final boolean hasRest;
 
+        private final int wildcards;
+
         private Side(byte[][] shown, int[] numbers) {
             this.shown = shown;
             this.numbers = numbers;
             this.pattern = joined(Arrays.asList(shown));
             this.hasRest = numbers[numbers.length - 1] == THE_REST;
+            this.wildcards = sortedNumbers().length + (hasRest ? 1 : 0);
         }
 
         static Side of(String text) {
@@ -189,7 +227,15 @@ public final class SubjectPairing {
         }
 
         int[] sortedNumbers() {
-            return Arrays.stream(numbers).filter(number -> number > 0).sorted().toArray();
+            int[] named = new int[numbers.length];
+            int count = 0;
+            for (int number : numbers) {
+                if (number > 0) {
+                    named[count++] = number;
+                }
+            }
+            Arrays.sort(named, 0, count);
+            return Arrays.copyOf(named, count);
         }
 
         int indexOf(int number) {
