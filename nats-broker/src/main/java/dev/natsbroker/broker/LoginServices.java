@@ -5,6 +5,7 @@ import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.OperatorOptions;
 import dev.natsbroker.broker.config.ResolverOptions;
+import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jwt.AccountFinder;
 import dev.natsbroker.broker.jwt.AccountRegistry;
@@ -14,7 +15,9 @@ import dev.natsbroker.broker.jwt.KeptAccounts;
 import dev.natsbroker.broker.jwt.VerifiedTokens;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.transport.TlsDialer;
 import java.net.URI;
+import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -63,7 +66,15 @@ record LoginServices(
                         random,
                         slow),
                 new VerifiedTokens(),
-                url == null ? ofServers : AccountFinder.atUrl(url, patience(given), log));
+                url == null
+                        ? ofServers
+                        : AccountFinder.atUrl(url, resolverClient(operator, clock), patience(given), log));
+    }
+
+    /** @throws IllegalArgumentException if the files of {@code resolver_tls} cannot be used */
+    static HttpClient.Builder resolverClient(OperatorOptions operator, BrokerClock clock) {
+        TlsOptions tls = operator.resolverTls();
+        return tls == null ? HttpClient.newBuilder() : new TlsDialer(tls, clock).httpClient();
     }
 
     /**

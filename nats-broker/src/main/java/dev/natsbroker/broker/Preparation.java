@@ -59,6 +59,9 @@ record Preparation(
                 : null;
         BrokerOptions options = operator == null ? given : operator.options();
         options.validate();
+        if (logins == null) { // a start has loaded these files already
+            LoginServices.resolverClient(options.authorization().operator(), clock);
+        }
         EventLoops.requireAvailable(options.engine().transport());
         AccountSetup.requireUsable(options, random);
         CalloutOptions callout = options.authorization().callout();

@@ -95,7 +95,7 @@ final class LeafRemoteReader {
             case "account", "local" -> options.account(emptyToNull(value.string()));
             case "creds", "credentials" -> options.credentials(ConfigScalars.path(value));
             case "nkey", "seed" -> options.seed(seed(value));
-            case "tls" -> options.tls(tls.read(value));
+            case "tls" -> options.tls(tls.readForRemote(value));
             case "hub" -> options.hub(value.bool());
             case "deny_imports", "deny_import" -> options.denyImports(PermissionsReader.subjects(value, false));
             case "deny_exports", "deny_export" -> options.denyExports(PermissionsReader.subjects(value, false));

@@ -6,9 +6,12 @@ import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -35,6 +38,8 @@ final class OperatorReader {
     private @Nullable URI accountUrl;
     private boolean asksServers;
     private @Nullable String defaultSentinel;
+    private @Nullable TlsOptions resolverTls;
+    private final Set<String> pinnedAccounts = new HashSet<>();
 
     OperatorReader(ConfigFiles files, Problems problems) {
         this.files = files;
@@ -56,6 +61,8 @@ final class OperatorReader {
                         "trusted_keys")
                 .add((key, value) -> resolver(value), "resolver", "account_resolver", "accounts_resolver")
                 .add((key, value) -> preload(value), "resolver_preload")
+                .add((key, value) -> resolverTls = new TlsReader(files).readForRemote(value), "resolver_tls")
+                .add((key, value) -> texts(value).forEach(this::pin), "resolver_pinned_accounts")
                 .add(
                         (key, value) -> defaultSentinel = value.string().isEmpty() ? null : value.string(),
                         "default_sentinel");
@@ -63,7 +70,26 @@ final class OperatorReader {
 
     OperatorOptions options() {
         return new OperatorOptions(
-                operators, trustedKeys, accounts, resolver, accountUrl, asksServers, defaultSentinel);
+                operators,
+                trustedKeys,
+                accounts,
+                resolver,
+                accountUrl,
+                asksServers,
+                defaultSentinel,
+                resolverTls,
+                pinnedAccounts);
+    }
+
+    private void pin(ConfigValue value) {
+        String key = value.stringOrNull();
+        if (key == null) {
+            throw value.error("error parsing resolver_pinned_accounts: unsupported type " + value.typeName());
+        }
+        if (!NkeyText.isPublic(key, NkeyText.ACCOUNT)) {
+            throw value.error("pinned account key " + GoFormat.quote(key) + " is not a valid public account nkey");
+        }
+        pinnedAccounts.add(key);
     }
 
     private static List<ConfigValue> texts(ConfigValue value) {
@@ -133,6 +159,7 @@ final class OperatorReader {
         String directory = "";
         boolean allowDelete = false;
         boolean hardDelete = false;
+        Duration interval = Duration.ZERO;
         for (Map.Entry<String, ConfigValue> field : block.entrySet()) {
             ConfigValue given = field.getValue();
             switch (field.getKey().toLowerCase(Locale.ROOT)) {
@@ -140,7 +167,8 @@ final class OperatorReader {
                 case "dir" -> directory = given.string();
                 case "allow_delete" -> allowDelete = given.bool();
                 case "hard_delete" -> hardDelete = given.bool();
-                case "limit", "interval", "timeout", "ttl" -> {} // of files that other servers share
+                case "interval" -> interval = ConfigScalars.duration("interval", given, problems);
+                case "limit", "timeout", "ttl" -> {} // of files that other servers share
                 default -> problems.unknownField(field.getKey(), given);
             }
         }
@@ -151,7 +179,11 @@ final class OperatorReader {
         if (!type.equals("FULL") || directory.isEmpty()) {
             throw value.error("a resolver needs type: full and dir, the folder for the JWTs of accounts");
         }
-        return new ResolverOptions(Path.of(directory), allowDelete, hardDelete);
+        return new ResolverOptions(
+                Path.of(directory),
+                allowDelete,
+                hardDelete,
+                ConfigScalars.orDefault(interval, ResolverOptions.DEFAULT_INTERVAL));
     }
 
     private void preload(ConfigValue block) {

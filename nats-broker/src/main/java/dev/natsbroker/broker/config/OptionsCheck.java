@@ -93,6 +93,11 @@ final class OptionsCheck {
         if (operator.defaultSentinel() != null && !operator.isEnabled()) {
             throw new ConfigException("default sentinel requires operators and accounts");
         }
+        TlsOptions resolverTls = operator.resolverTls();
+        if (resolverTls != null && !resolverTls.pinnedCerts().isEmpty()) {
+            throw new ConfigException(
+                    "resolver_tls does not support pinned_certs; name the authority of the resolver in ca_file");
+        }
         Set<String> names = new HashSet<>();
         options.allUsers().forEach(user -> {
             if (!names.add(user.identity())) {

@@ -81,6 +81,12 @@ final class OptionsComparison {
         fixed(
                 "AccountCacheResolver",
                 options -> options.authorization().operator().asksServers());
+        fixed(
+                "AccountResolverTLSConfig",
+                options -> text(options.authorization().operator().resolverTls()));
+        named(
+                "resolver pinned accounts",
+                options -> options.authorization().operator().pinnedAccounts());
         named("account resolver", options -> options.authorization().operator().accounts());
         named(
                 "default_sentinel",
@@ -125,17 +131,7 @@ final class OptionsComparison {
     /** The accounts without their users. */
     private static Map<String, AccountOptions> accounts(BrokerOptions options) {
         return options.accounts().values().stream()
-                .collect(Collectors.toMap(
-                        AccountOptions::name,
-                        account -> new AccountOptions(
-                                account.name(),
-                                List.of(),
-                                account.limits(),
-                                account.mappings(),
-                                account.defaultPermissions(),
-                                account.jetStream(),
-                                account.exports(),
-                                account.imports())));
+                .collect(Collectors.toMap(AccountOptions::name, account -> account.withUsers(List.of())));
     }
 
     /** The user for clients without credentials may only go together with that user. */

@@ -52,6 +52,16 @@ final class TlsReader {
         return read(block).toBuilder().verify(true).build();
     }
 
+    /** The same for a server that this one connects to. */
+    TlsOptions readForRemote(ConfigValue block) {
+        TlsOptions tls = read(block);
+        if (tls.ocspPeer() != null) {
+            throw block.error(
+                    "\"ocsp_peer\" is not supported here by this version: only those who connect to this server are checked; remove it");
+        }
+        return tls;
+    }
+
     private void requireFiles(ConfigValue block, TlsOptions tls) {
         if (tls.certFile() != null && tls.keyFile() == null) {
             throw block.error("missing 'key_file' in TLS configuration");

@@ -19,7 +19,7 @@ final class UnsupportedParts {
     /** Adds the keys of the top level. */
     static void addTo(Keys keys) {
         add(keys, "MQTT clients are not built yet", "mqtt");
-        add(keys, "resolvers have no TLS and no fixed accounts", "resolver_tls", "resolver_pinned_accounts");
+
         add(keys, "answers of OCSP responders are kept in memory only", "ocsp_cache");
         add(keys, "Go profiles do not exist in a JVM; use its own tools", "prof_port", "prof_block_rate");
     }

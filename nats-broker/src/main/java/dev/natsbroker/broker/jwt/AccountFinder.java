@@ -4,6 +4,7 @@ import dev.natsbroker.broker.auth.Authenticator;
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.net.URI;
+import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -46,10 +47,11 @@ public final class AccountFinder {
      * Asks a web server.
      *
      * @param url where it has the tokens of accounts
+     * @param http knows the TLS to use
      * @param patience how long it may take for one
      */
-    public static AccountFinder atUrl(URI url, Duration patience, ServerLog log) {
-        return new AccountFinder(new AccountUrl(url, patience), log);
+    public static AccountFinder atUrl(URI url, HttpClient.Builder http, Duration patience, ServerLog log) {
+        return new AccountFinder(new AccountUrl(url, http, patience), log);
     }
 
     /** Asks other servers. */

@@ -20,11 +20,10 @@ final class AccountUrl implements AccountSource {
     private final HttpClient client;
 
     /** @param patience how long an answer may take as a whole */
-    AccountUrl(URI url, Duration patience) {
+    AccountUrl(URI url, HttpClient.Builder http, Duration patience) {
         this.base = URI.create(url.toString().endsWith("/") ? url.toString() : url + "/");
         this.patience = patience;
-        this.client = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
+        this.client = http.version(HttpClient.Version.HTTP_1_1)
                 .followRedirects(HttpClient.Redirect.NORMAL)
                 .connectTimeout(patience)
                 .build();

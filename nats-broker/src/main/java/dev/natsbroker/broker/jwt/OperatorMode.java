@@ -89,6 +89,12 @@ public record OperatorMode(
                 set.changesAt());
     }
 
+    /** Whether users may log in to {@code account}, as far as {@code resolver_pinned_accounts} is concerned. */
+    boolean welcomes(String account) {
+        Set<String> pinned = options.authorization().operator().pinnedAccounts();
+        return pinned.isEmpty() || pinned.contains(account) || account.equals(options.systemAccount());
+    }
+
     /** Those of the configuration, over which those win that were found, or sent to the server. */
     private static Map<String, String> all(OperatorOptions given, Disk disk, Map<String, String> found) {
         Map<String, String> all = new TreeMap<>(given.accounts());

@@ -38,7 +38,7 @@ public final class TokenAuthenticator implements Authenticator {
             @Nullable CalloutServer server,
             @Nullable AccountFinder finder,
             Executor slow) {
-        this.users = new TokenUsers(mode.accounts(), clock);
+        this.users = new TokenUsers(mode.accounts(), mode::welcomes, clock);
         this.mode = mode;
         this.sentinel = mode.options().authorization().operator().defaultSentinel();
         this.server = server;
@@ -113,7 +113,7 @@ public final class TokenAuthenticator implements Authenticator {
     private CompletionStage<AuthResult> whenAccountIsKnown(
             Token user, Function<TokenAuthenticator, CompletionStage<AuthResult>> decision) {
         String account = TokenUsers.accountNamedBy(user);
-        return finder == null || users.knowsAccount(account)
+        return finder == null || users.knowsAccount(account) || !mode.welcomes(account)
                 ? decision.apply(this)
                 : finder.find(account, this).thenComposeAsync(next -> unlessInvalid(() -> decision.apply(next)), slow);
     }

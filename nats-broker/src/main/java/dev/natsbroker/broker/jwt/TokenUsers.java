@@ -7,14 +7,16 @@ import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 
 /**
  * The users for whom accounts vouch. Immutable.
  *
  * @param accounts the accounts by public key
+ * @param isWelcome whether users may log in to the account with a public key
  */
-record TokenUsers(Map<String, TrustedAccount> accounts, BrokerClock clock) {
+record TokenUsers(Map<String, TrustedAccount> accounts, Predicate<String> isWelcome, BrokerClock clock) {
     /** The public key of the account that a user says it belongs to. */
     static String accountNamedBy(Token user) {
         String named = user.nats().path("issuer_account").asString("");
@@ -30,6 +32,9 @@ record TokenUsers(Map<String, TrustedAccount> accounts, BrokerClock clock) {
     /** The account that the user belongs to, if it stands by what it has signed. */
     TrustedAccount accountOf(Token user) {
         long now = clock.now().getEpochSecond();
+        if (!isWelcome.test(accountNamedBy(user))) {
+            throw new InvalidTokenException("its account is not listed in resolver_pinned_accounts");
+        }
         TrustedAccount account = accounts.get(accountNamedBy(user));
         if (account == null) {
             throw new InvalidTokenException("no trusted operator vouches for its account");

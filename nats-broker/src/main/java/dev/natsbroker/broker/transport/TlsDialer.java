@@ -5,16 +5,21 @@ import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.link.TlsCandidate;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.runtime.BrokerClock;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.util.concurrent.Future;
+import java.net.http.HttpClient;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 
 /** The TLS of connections that this server opens to others. Immutable. */
@@ -79,6 +84,14 @@ public final class TlsDialer {
                 peer.tlsFailed(TlsGate.text(failure), false);
             }
         });
+    }
+
+    /** An HTTP client with the same certificates, versions and cipher suites. */
+    public HttpClient.Builder httpClient() {
+        SSLEngine model = context.newEngine(ByteBufAllocator.DEFAULT);
+        return HttpClient.newBuilder()
+                .sslContext(((JdkSslContext) context).context())
+                .sslParameters(new SSLParameters(model.getEnabledCipherSuites(), model.getEnabledProtocols()));
     }
 
     private void established(SSLSession session, boolean isFirst, TlsCandidate peer) {
