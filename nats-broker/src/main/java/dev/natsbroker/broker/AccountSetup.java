@@ -41,10 +41,11 @@ final class AccountSetup {
                         AccountLimits.NONE,
                         tableOf(withDomain(options, Account.DEFAULT_NAME, options.mappings()), options, random));
         for (AccountOptions account : options.accounts().values()) {
-            accounts.require(account.name())
-                    .configure(
-                            account.limits(),
-                            tableOf(withDomain(options, account.name(), account.mappings()), options, random));
+            Account configured = accounts.require(account.name());
+            configured.tracing(account.tracing());
+            configured.configure(
+                    account.limits(),
+                    tableOf(withDomain(options, account.name(), account.mappings()), options, random));
         }
         for (Account known : accounts.all()) {
             boolean kept = known == accounts.defaultAccount()

@@ -123,7 +123,7 @@ final class Sharing {
             Account exporter = accounts.require(imported.account());
             SubjectPairing subjects = SubjectPairing.of(imported.subject(), imported.localSubject());
             if (imported.kind() == SharedKind.STREAM) {
-                streams.add(new StreamImport(exporter, subjects));
+                streams.add(new StreamImport(exporter, subjects, account.name(), imported.allowTrace()));
             } else if (exporter != account || !imported.subject().equals(imported.localSubject())) {
                 services.add(service(account, exporter, imported, exports.get(i), subjects.reversed()));
             }
@@ -149,7 +149,8 @@ final class Sharing {
                 responses.computeIfAbsent(exporter, key -> new ServiceResponses(key, clock, random, this::watch)),
                 new ServiceResponses.Terms(
                         export.response() == ServiceResponse.SINGLETON,
-                        export.responseThreshold().toNanos()),
+                        export.responseThreshold().toNanos(),
+                        export.allowTrace()),
                 new RequestInfo(serverName, clusterName, imported.share()),
                 latencyOf(exporter, export.latency()));
         return new Subscription(service, subjects.fromPattern(), null, SID);

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.account;
 import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.config.AccountLimits;
 import dev.natsbroker.broker.config.PermissionOptions;
+import dev.natsbroker.broker.config.TraceOptions;
 import dev.natsbroker.broker.subject.MappingTable;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ public final class Account {
     private final RemoteConnections elsewhere = new RemoteConnections();
     private volatile AccountLimits limits = AccountLimits.NONE;
     private volatile @Nullable MappingTable mappings;
+    private volatile @Nullable TraceOptions tracing;
     private volatile @Nullable PermissionOptions refused;
 
     /** An account without limits and mappings. */
@@ -58,6 +60,16 @@ public final class Account {
     public void configure(AccountLimits newLimits, @Nullable MappingTable newMappings) {
         this.limits = newLimits;
         this.mappings = newMappings;
+    }
+
+    /** Where messages with a sampled {@code traceparent} are reported, or null. */
+    public @Nullable TraceOptions tracing() {
+        return tracing;
+    }
+
+    /** Replaces that; publishers see it at once. */
+    public void tracing(@Nullable TraceOptions options) {
+        this.tracing = options;
     }
 
     /** What no client of the account may do, whatever its user may: for tests. Connections see it when their settings change. */

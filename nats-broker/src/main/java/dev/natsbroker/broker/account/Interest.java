@@ -5,6 +5,7 @@ import dev.natsbroker.broker.subject.Matches;
 import dev.natsbroker.broker.subject.SubjectIndex;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
@@ -26,15 +27,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Interest {
     private static final int STRIPES = 1024;
-    private static final int STRIPE_BITS = STRIPES - 1;
-    /** The slot after the stripes: subscriptions with wildcards. */
-    private static final int WILDCARDS = STRIPES;
+
+    /** An account begins with so few, because a server may have thousands that are idle. */
+    private static final int FIRST_STRIPES = 16;
 
     private static final PrefixedSubjects[] PREFIXED = PrefixedSubjects.values();
 
     private final SubjectIndex<Subscription> index = new SubjectIndex<>();
     private final ReentrantLock lock = new ReentrantLock();
-    private final AtomicIntegerArray generations = new AtomicIntegerArray(STRIPES + 1);
+    private volatile AtomicIntegerArray stripes = new AtomicIntegerArray(FIRST_STRIPES);
+    private final AtomicInteger wildcards = new AtomicInteger();
     /** Moves with every change, after the others: who sees it moved sees them moved too. */
     private final AtomicInteger changes = new AtomicInteger();
     /** For each family of {@link PrefixedSubjects}, the number of subscriptions that select among them. */
@@ -161,9 +163,15 @@ public final class Interest {
         try {
             int more = members - subscription.weight();
             subscription.weight(members);
-            notifyFollowers(subscription, more);
+            if (subscription.indexEntry() != null) { // a reload may add or remove a shadow at this moment
+                notifyFollowers(subscription, more);
+            }
         } finally {
             lock.unlock();
+        }
+        ImportedStreams streams = imported;
+        if (streams != null) {
+            streams.weighed(subscription);
         }
     }
 
@@ -195,9 +203,21 @@ public final class Interest {
     }
 
     private void moveGeneration(byte[] subject) {
-        boolean literal = Subjects.isLiteral(subject, 0, subject.length);
-        generations.incrementAndGet(literal ? stripe(Subjects.hash(subject, 0, subject.length)) : WILDCARDS);
-        changes.incrementAndGet();
+        if (Subjects.isLiteral(subject, 0, subject.length)) {
+            stripes.incrementAndGet(Subjects.hash(subject, 0, subject.length) & (stripes.length() - 1));
+        } else {
+            wildcards.incrementAndGet();
+        }
+        if (changes.incrementAndGet() == FIRST_STRIPES) {
+            splitStripes();
+        }
+    }
+
+    /** Each subject keeps its generation, so cached matches stay as valid as they are. */
+    private void splitStripes() {
+        int[] all = new int[STRIPES];
+        Arrays.setAll(all, this::literalGeneration);
+        stripes = new AtomicIntegerArray(all);
     }
 
     private void countSelective(byte[] subject, int change) {
@@ -213,10 +233,6 @@ public final class Interest {
         return selective.get(family.ordinal()) == 0;
     }
 
-    private static int stripe(int hash) {
-        return hash & STRIPE_BITS;
-    }
-
     /** The receivers of a literal subject. */
     public Matches<Subscription> match(byte[] bytes, int offset, int length) {
         lock.lock();
@@ -229,12 +245,13 @@ public final class Interest {
 
     /** The generation of subscriptions without wildcards, for subjects with this {@link Subjects#hash}. */
     public int literalGeneration(int hash) {
-        return generations.get(stripe(hash));
+        AtomicIntegerArray present = stripes;
+        return present.get(hash & (present.length() - 1));
     }
 
     /** The generation of subscriptions with wildcards. */
     public int wildcardGeneration() {
-        return generations.get(WILDCARDS);
+        return wildcards.get();
     }
 
     /** A number that moves with every change. */

@@ -4,14 +4,16 @@ import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Subjects of JetStream that are different for nearly each message, but whose receivers depend on their beginning only, as long as
+ * Subjects that are different for nearly each message, but whose receivers depend on their beginning only, as long as
  * nobody subscribes more selectively. So one cached match can serve all that begin alike.
  */
 public enum PrefixedSubjects {
     /** Acknowledgements: {@code $JS.ACK.<stream>.<consumer>.<numbers>}. */
     ACKS("$JS.ACK.", 2),
     /** Gets of the last message of a subject: {@code $JS.API.DIRECT.GET.<stream>.<subject>}. */
-    DIRECT_GETS("$JS.API.DIRECT.GET.", 1);
+    DIRECT_GETS("$JS.API.DIRECT.GET.", 1),
+    /** Responses to requests of other accounts: {@code _R_.<account>.<request>}. */
+    SERVICE_RESPONSES("_R_.", 1);
 
     private final byte[] start;
     private final int namesBehind;

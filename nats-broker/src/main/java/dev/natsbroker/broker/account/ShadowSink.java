@@ -7,27 +7,21 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.SubjectPairing;
 
 /** Gives messages of another account to a subscription, under the subject that they have in its account. Thread-safe. */
-final class ShadowSink implements MessageSink {
-    private final Subscription receiver;
-    private final SubjectPairing subjects;
-
-    ShadowSink(Subscription receiver, SubjectPairing subjects) {
-        this.receiver = receiver;
-        this.subjects = subjects;
-    }
+public record ShadowSink(Subscription receiver, StreamImport imported) implements MessageSink {
 
     @Override
     public boolean deliver(Message message, Subscription shadow, DeliveryBatch batch) {
-        boolean wasShownAsAnother = message.isShownAsAnother();
-        byte[] buffer = message.shownBuffer();
-        int offset = message.shownOffset();
-        int length = message.shownLength();
-        byte[] here = subjects.map(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
-        message.shownAs(here, 0, here.length);
+        if (message.isShownAsAnother()) { // what a consumer delivers keeps the subject that it was stored under
+            return receiver.sink().deliver(message, receiver, batch);
+        }
+        SubjectPairing subjects = imported.subjects();
+        byte[] here = batch.subjectSpace(subjects.roomFor(message.subjectLength()));
+        message.shownAs(
+                here, 0, subjects.map(message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), here));
         try {
             return receiver.sink().deliver(message, receiver, batch);
         } finally {
-            message.shownAs(buffer, offset, wasShownAsAnother ? length : 0); // for the next receiver
+            message.shownAs(here, 0, 0); // for the next receiver
         }
     }
 

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.cluster;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.MessageSource;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -14,7 +15,7 @@ public final class GatewayReplies {
     public static final int NAME_LENGTH = 6;
 
     private static final byte[] MARK = "_GR_.".getBytes(StandardCharsets.US_ASCII);
-    private static final int PREFIX_LENGTH = MARK.length + 2 * (NAME_LENGTH + 1);
+    private static final int PREFIX_LENGTH = MessageSource.HIDDEN_REPLY_LENGTH;
 
     private GatewayReplies() {}
 

@@ -4,8 +4,11 @@ import dev.natsbroker.broker.link.Inbound;
 import dev.natsbroker.broker.link.LinkOwner;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.OutboundLink;
+import dev.natsbroker.broker.link.RevocationWatcher;
 import dev.natsbroker.broker.link.TlsCandidate;
 import dev.natsbroker.broker.link.TlsInfo;
+import dev.natsbroker.broker.message.ConnectionKind;
+import dev.natsbroker.broker.message.TracedConnection;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ControlLines;
 import dev.natsbroker.broker.protocol.DecoderState;
@@ -136,6 +139,16 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
             }
             stayPlain();
         }
+    }
+
+    @Override
+    public String kindName() {
+        return kind;
+    }
+
+    @Override
+    public RevocationWatcher revocations() {
+        return loop.revocations();
     }
 
     @Override
@@ -442,5 +455,11 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
                 traffic(),
                 subscriptionCount,
                 subscriptions);
+    }
+
+    /** How traces show the connection; {@code peer} is what the other server has said of itself, if it has. Any thread. */
+    public TracedConnection traced(ConnectionKind shown, @Nullable PeerInfo peer) {
+        return new TracedConnection(
+                shown, id(), peer == null ? "" : peer.serverName(), peer != null && peer.takesTraces());
     }
 }

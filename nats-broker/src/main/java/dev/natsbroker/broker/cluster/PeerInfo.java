@@ -17,6 +17,9 @@ import tools.jackson.databind.node.ObjectNode;
  * passes on what others say. Immutable.
  */
 public final class PeerInfo {
+    /** The level of the protocol from which servers go on with the traces of messages. */
+    private static final int TRACING_LEVEL = 3;
+
     private final ObjectNode fields;
 
     private PeerInfo(ObjectNode fields) {
@@ -86,6 +89,16 @@ public final class PeerInfo {
     /** The cluster that the server belongs to. */
     public String cluster() {
         return text("cluster");
+    }
+
+    /** Whether the server goes on with the traces of messages. A leaf node says so in CONNECT, all others in INFO. */
+    public boolean takesTraces() {
+        return Math.max(number("proto"), number("protocol")) >= TRACING_LEVEL && is("headers");
+    }
+
+    /** The same of a server that goes on with the traces of messages. */
+    public PeerInfo withTraces() {
+        return with("proto", TRACING_LEVEL);
     }
 
     /** The same with one more field; an empty text, list, false or 0 takes it away. */

@@ -85,7 +85,8 @@ final class AccountsReader {
                 draft.defaultPermissions,
                 draft.jetStream,
                 draft.exports,
-                draft.imports);
+                draft.imports,
+                draft.tracing);
     }
 
     private void field(Draft draft, String key, ConfigValue value) {
@@ -101,8 +102,7 @@ final class AccountsReader {
             case "exports" -> draft.exports = sharing.exports(value);
             case "imports" -> draft.imports = sharing.imports(value);
             case "jetstream" -> draft.jetStream = jetStream.read(value);
-            case "msg_trace", "trace_dest" ->
-                UnsupportedParts.requireOff(key, value, "message tracing is not built yet");
+            case "msg_trace", "trace_dest" -> draft.tracing = TraceReader.read(key, value, problems);
             default -> problems.unknownField(key, value);
         }
     }
@@ -146,6 +146,7 @@ final class AccountsReader {
         private AccountLimits limits = AccountLimits.NONE;
         private @Nullable PermissionOptions defaultPermissions;
         private @Nullable JetStreamAccountOptions jetStream;
+        private @Nullable TraceOptions tracing;
         private List<ExportOptions> exports = List.of();
         private List<ImportOptions> imports = List.of();
     }

@@ -6,13 +6,16 @@ import dev.natsbroker.broker.link.Inbound;
 import dev.natsbroker.broker.link.LinkOwner;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.OutboundLink;
+import dev.natsbroker.broker.link.RevocationWatcher;
 import dev.natsbroker.broker.link.Staging;
 import dev.natsbroker.broker.link.TlsCandidate;
 import dev.natsbroker.broker.link.TlsInfo;
+import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.message.TracedConnection;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ConnectOptions;
 import dev.natsbroker.broker.protocol.ProtocolError;
@@ -148,6 +151,11 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
+    public RevocationWatcher revocations() {
+        return loop.revocations();
+    }
+
+    @Override
     public void throttled() {
         session.refuse(ProtocolError.CONNECTION_THROTTLED.line());
         close(CloseReason.MAX_CONNECTIONS_EXCEEDED);
@@ -231,6 +239,17 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
             loop.run(() -> session.subscriptionDone(subscription));
         }
         return true;
+    }
+
+    @Override
+    public boolean denies(Message message, Subscription subscription) {
+        return !session.mayReceive(message, subscription);
+    }
+
+    @Override
+    public TracedConnection traced() {
+        String name = snapshot(false).origin().name();
+        return new TracedConnection(ConnectionKind.CLIENT, id, name == null ? "" : name, false);
     }
 
     /** Adds a control line to what goes to the client. */

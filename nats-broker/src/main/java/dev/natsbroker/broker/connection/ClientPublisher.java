@@ -13,9 +13,12 @@ import dev.natsbroker.broker.protocol.ControlLines;
 import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.routing.RouteCache;
 import dev.natsbroker.broker.routing.Router;
+import dev.natsbroker.broker.routing.Tracing;
 import dev.natsbroker.broker.subject.Subjects;
+import dev.natsbroker.broker.trace.Trace;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** PUB and HPUB of one client: checks, mappings, routing and the answer when nobody listens. Owned by the event loop. */
 final class ClientPublisher implements MessageOrigin {
@@ -49,46 +52,73 @@ final class ClientPublisher implements MessageOrigin {
     void publish(Message message) {
         connection.countPublished(message.bodyLength());
         message.origin(this);
+        RouteCache routes = login.routes();
+        if (Tracing.isAskedFor(message, routes)) {
+            publishTraced(message, routes);
+        } else {
+            publish(message, routes, null);
+        }
+    }
+
+    private void publishTraced(Message message, RouteCache routes) {
+        Tracing tracing = loop.router().tracing();
+        Trace way = tracing.isSampled(message, routes) ? tracing.begin(message, routes, connection.traced()) : null;
+        if (way == null) {
+            publish(tracing.disabled(message), routes, null); // or other servers would trace it
+        } else if (way.isOfAccount() || isAllowed(way.destination(), 0, way.destination().length, null)) {
+            publish(message, routes, way);
+            way.end();
+        }
+    }
+
+    private void publish(Message message, RouteCache routes, @Nullable Trace way) {
         byte[] bytes = message.buffer();
         int offset = message.subjectOffset();
         int length = message.subjectLength();
         if (pedantic && !Subjects.isValidPublish(bytes, offset, length)) {
             connection.session().fail(ProtocolError.INVALID_PUBLISH_SUBJECT);
         }
-        RouteCache routes = login.routes();
         boolean goesOn = Router.map(message, routes);
         if (message.subjectBuffer() != bytes) {
             trace.mapped(message, offset, length);
+            if (way != null) {
+                way.mapped(message);
+            }
         }
         trace.publishedBody(message);
-        if (goesOn && !isAllowed(message)) {
+        if (goesOn && !isAllowed(message, way)) {
             return;
         }
         connection.session().acknowledge();
-        int taken = goesOn ? loop.router().publish(message, routes, source) : 0;
+        int taken = goesOn ? loop.router().publish(message, routes, source, way) : 0;
         if (taken == 0 && noResponders && message.hasReply()) {
             answerNoResponders(message, routes);
         }
     }
 
-    private boolean isAllowed(Message message) {
-        byte[] subject = message.subjectBuffer();
-        int offset = message.subjectOffset();
-        int length = message.subjectLength();
+    private boolean isAllowed(Message message, @Nullable Trace way) {
+        if (!isAllowed(message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), way)) {
+            return false;
+        }
+        if (message.hasReply() && isReservedReply(message)) {
+            denyReply(message, way);
+            return false;
+        }
+        return true;
+    }
+
+    private boolean isAllowed(byte[] subject, int offset, int length, @Nullable Trace way) {
         byte first = subject[offset];
         if ((first == '_' || first == '$') && isReserved(subject, offset, length)) {
-            denySubject(subject, offset, length);
+            denySubject(subject, offset, length, way);
             return false;
         }
         Permissions permissions = login.permissions();
         if (permissions != null && !login.mayPublish(permissions, subject, offset, length)) {
-            denySubject(subject, offset, length);
+            denySubject(subject, offset, length, way);
             return false;
         }
-        if (message.hasReply() && isReservedReply(message)) {
-            denyReply(message);
-            return false;
-        }
+
         return true;
     }
 
@@ -111,15 +141,21 @@ final class ClientPublisher implements MessageOrigin {
                 || (length > GATEWAY_REPLY.length && startsWith(bytes, offset, length, GATEWAY_REPLY));
     }
 
-    private void denySubject(byte[] subject, int offset, int length) {
+    private void denySubject(byte[] subject, int offset, int length, @Nullable Trace way) {
         String quoted = Subjects.quote(Arrays.copyOfRange(subject, offset, offset + length));
         connection.session().deny(ControlLines.publishDenied(quoted), "Publish Violation - Subject " + quoted);
+        if (way != null) {
+            way.refused("Permissions Violation for Publish to " + quoted);
+        }
     }
 
-    private void denyReply(Message message) {
+    private void denyReply(Message message, @Nullable Trace way) {
         int offset = message.replyOffset();
         String quoted = Subjects.quote(Arrays.copyOfRange(message.buffer(), offset, offset + message.replyLength()));
         connection.session().deny(ControlLines.replyDenied(quoted), "Publish Violation - Reply " + quoted);
+        if (way != null) {
+            way.refused("Permissions Violation for Publish with Reply of " + quoted);
+        }
     }
 
     /** The status goes to a plain subscription of the requester itself, to one if several match. */

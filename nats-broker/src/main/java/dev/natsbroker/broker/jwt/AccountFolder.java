@@ -80,6 +80,13 @@ final class AccountFolder {
         return true;
     }
 
+    /** The token that an account had when it was deleted, or null if none is kept. */
+    @Nullable
+    String deleted(String account) throws IOException {
+        Path path = options.directory().resolve(account + SUFFIX + DELETED);
+        return disk.exists(path) ? read(path) : null;
+    }
+
     /** Why accounts may not be deleted, or null if they may. */
     @Nullable
     String refusesDeletion() {

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.config.LatencyOptions;
 import dev.natsbroker.broker.config.MappingOptions;
 import dev.natsbroker.broker.config.ServiceResponse;
 import dev.natsbroker.broker.config.SharedKind;
+import dev.natsbroker.broker.config.TraceOptions;
 import dev.natsbroker.broker.config.WeightedDestination;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +46,14 @@ final class AccountReader {
                 null,
                 jetStream(limits),
                 exports,
-                imports);
+                imports,
+                tracing(nats.path("trace")));
+    }
+
+    private static @Nullable TraceOptions tracing(JsonNode trace) {
+        String destination = trace.path("dest").asString("");
+        int percent = trace.path("sampling").asInt(0);
+        return destination.isEmpty() ? null : new TraceOptions(destination, percent == 0 ? ALL_PERCENT : percent);
     }
 
     private static @Nullable JetStreamAccountOptions jetStream(JsonNode limits) {

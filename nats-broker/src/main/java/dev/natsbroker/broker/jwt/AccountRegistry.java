@@ -1,5 +1,8 @@
 package dev.natsbroker.broker.jwt;
 
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +14,23 @@ public interface AccountRegistry {
 
     /** The tokens by the public keys of their accounts. */
     SortedMap<String, String> all();
+
+    /** What servers with the same tokens have in common: the XOR of the SHA-256 of each. */
+    default byte[] digest() {
+        try {
+            MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
+            byte[] sum = new byte[sha256.getDigestLength()];
+            for (String token : all().values()) {
+                byte[] one = sha256.digest(token.getBytes(StandardCharsets.UTF_8));
+                for (int i = 0; i < sum.length; i++) {
+                    sum[i] ^= one[i];
+                }
+            }
+            return sum;
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("The JDK has no SHA-256", e);
+        }
+    }
 
     /**
      * Takes the token of an account. Who has signed it is asked when somebody logs in to the account, if not here.

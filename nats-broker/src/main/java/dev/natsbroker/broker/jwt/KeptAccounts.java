@@ -4,8 +4,12 @@ import dev.natsbroker.broker.config.ResolverOptions;
 import dev.natsbroker.broker.disk.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +81,51 @@ public final class KeptAccounts implements AccountRegistry {
             throw new IllegalArgumentException(e.getMessage(), e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * Takes those tokens of another server that a trusted operator has signed later than what this one has, or has deleted.
+     *
+     * @param configured the tokens of {@code resolver_preload}
+     * @return how many it has taken
+     * @throws IllegalArgumentException if the server cannot work with them
+     */
+    public int merge(Collection<String> offered, Map<String, String> configured, List<String> trusted) {
+        try {
+            SortedMap<String, String> before = folder.all();
+            Map<String, String> known = new HashMap<>(configured);
+            known.putAll(before);
+            Set<String> seen = new HashSet<>(known.values());
+            int taken = 0;
+            for (String text : offered) {
+                Token token = seen.add(text) ? readOrNull(text) : null;
+                if (token != null && trusted.contains(token.issuer()) && isNewer(token, known.get(token.subject()))) {
+                    folder.save(token.subject(), text);
+                    known.put(token.subject(), text);
+                    taken++;
+                }
+            }
+            if (taken > 0) {
+                putInForce(before);
+            }
+            return taken;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private boolean isNewer(Token offered, @Nullable String present) throws IOException {
+        String last = present == null ? folder.deleted(offered.subject()) : present;
+        Token own = last == null ? null : readOrNull(last);
+        return own == null || offered.issuedAt() > own.issuedAt();
+    }
+
+    private static @Nullable Token readOrNull(String text) {
+        try {
+            return Token.readAccount(null, text);
+        } catch (IllegalArgumentException e) {
+            return null; // one damaged file must not keep the other accounts back
         }
     }
 

@@ -1,15 +1,19 @@
 package dev.natsbroker.broker.lane;
 
 import dev.natsbroker.broker.message.BatchedOutput;
+import dev.natsbroker.broker.message.DeferredSink;
 import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.PublisherPlaces;
+import dev.natsbroker.broker.message.StreamOutcome;
 import dev.natsbroker.broker.message.Subscription;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where publishing threads leave messages for a lane. Each has a parcel of its own here, which goes to the lane when the thread
@@ -72,12 +76,12 @@ public final class LaneIntake implements BatchedOutput {
 
     /** The sink that brings what it is given to {@code receiver} on the lane; for subscriptions. */
     public MessageSink sinkOf(LaneReceiver receiver) {
-        return new ReceiverSink(interceptor.apply(receiver), true);
+        return new ReceiverSink(receiver, true);
     }
 
     /** The same for what only clients of this server may ask: other servers do not learn of it. */
     public MessageSink localSinkOf(LaneReceiver receiver) {
-        return new ReceiverSink(interceptor.apply(receiver), false);
+        return new ReceiverSink(receiver, false);
     }
 
     @Override
@@ -126,12 +130,14 @@ public final class LaneIntake implements BatchedOutput {
         waitingMessages.addAndGet(-messages);
     }
 
-    private final class ReceiverSink implements MessageSink {
+    private final class ReceiverSink implements DeferredSink {
+        private final LaneReceiver original;
         private final LaneReceiver receiver;
         private final boolean isAnnounced;
 
         ReceiverSink(LaneReceiver receiver, boolean isAnnounced) {
-            this.receiver = receiver;
+            this.original = receiver;
+            this.receiver = interceptor.apply(receiver);
             this.isAnnounced = isAnnounced;
         }
 
@@ -147,6 +153,12 @@ public final class LaneIntake implements BatchedOutput {
             }
             add(receiver, message, batch);
             return true;
+        }
+
+        @Override
+        public void deliverTraced(
+                Message message, DeliveryBatch batch, boolean isOnly, Consumer<@Nullable StreamOutcome> outcome) {
+            add(new TracedReceiver(original, isOnly ? null : receiver, outcome), message, batch);
         }
 
         @Override

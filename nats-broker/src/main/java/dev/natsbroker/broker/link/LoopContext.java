@@ -37,6 +37,7 @@ public final class LoopContext implements LaneHost {
     private final Router router;
     private final Timers timers;
     private final OutboundMemory outboundMemory;
+    private volatile RevocationWatcher revocations = RevocationWatcher.NONE;
 
     /**
      * The context of {@code eventLoop}.
@@ -170,6 +171,16 @@ public final class LoopContext implements LaneHost {
     /** The loop's traffic. */
     public LoopCounters counters() {
         return counters;
+    }
+
+    /** Who is told of revoked certificates of the loop's connections. */
+    public RevocationWatcher revocations() {
+        return revocations;
+    }
+
+    /** Sets who that is. Any thread. */
+    public void watchRevocations(RevocationWatcher watcher) {
+        revocations = watcher;
     }
 
     /** The loop's timers. */

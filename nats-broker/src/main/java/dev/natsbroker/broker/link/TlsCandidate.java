@@ -34,4 +34,12 @@ public interface TlsCandidate {
 
     /** Sends what was made ready. */
     void flush();
+
+    /** What events call a connection of this kind. */
+    default String kindName() {
+        return "Client";
+    }
+
+    /** Who is told what speaks against its certificates. */
+    RevocationWatcher revocations();
 }

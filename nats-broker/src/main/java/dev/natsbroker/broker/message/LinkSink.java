@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.message;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The way to another server. Its subscriptions stand for those of the other server's clients, so that it takes a message once, whatever
  * the number of subscriptions that match.
@@ -14,6 +16,16 @@ public interface LinkSink extends MessageSink {
      * @param directed whether the source asks for a queue group that only this link can serve
      */
     boolean takesFrom(MessageSource source, boolean directed);
+
+    /** The same for messages that {@code source} publishes in another account, whose stream this link's account imports. */
+    default boolean takesImportsFrom(MessageSource source) {
+        return false;
+    }
+
+    /** What would keep {@code message} from going this way, or null; asked for traces. */
+    default @Nullable Obstacle obstacleTo(Message message) {
+        return null;
+    }
 
     /** How many ways of the same kind are shorter: a queue group is served by the nearest one that has it. */
     default int rank() {

@@ -53,6 +53,13 @@ public final class Message {
         this.shownLength = 0;
     }
 
+    /** The same, but a stored message keeps the subject that receivers see. */
+    public void reroute(byte[] subjectBuffer, int subjectOffset, int subjectLength) {
+        int shown = shownLength;
+        subject(subjectBuffer, subjectOffset, subjectLength);
+        shownLength = shown;
+    }
+
     /** Points at the subject that receivers see, if it is another one: a stored message goes to an inbox under its own subject. */
     public void shownAs(byte[] shownBuffer, int shownOffset, int shownLength) {
         if (this.shownBuffer != shownBuffer) {

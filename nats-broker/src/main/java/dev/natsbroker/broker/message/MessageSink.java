@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.message;
 
+import org.jspecify.annotations.Nullable;
+
 /** Takes messages for its subscriptions: a client, a stream, a service of the server. Other servers are {@link LinkSink}s. */
 public interface MessageSink {
     /**
@@ -27,6 +29,16 @@ public interface MessageSink {
 
     /** Whether it is a part of this server, such as a stream or a service, and no client. */
     default boolean isInternal() {
+        return false;
+    }
+
+    /** The connection that its messages leave by, or null if they stay in this server; asked for traces. */
+    default @Nullable TracedConnection traced() {
+        return null;
+    }
+
+    /** Whether its permissions keep {@code message} from {@code subscription}; asked for traces. */
+    default boolean denies(Message message, Subscription subscription) {
         return false;
     }
 }

@@ -12,6 +12,12 @@ public final class MessageSource {
     /** This server itself. */
     public static final MessageSource SYSTEM = new MessageSource(ConnectionKind.SYSTEM, null);
 
+    /** The same for a request or response of another account: third accounts that import streams do not get it. */
+    public static final MessageSource SERVICE_IMPORT = new MessageSource(ConnectionKind.SYSTEM, null);
+
+    /** How many bytes stand before a reply subject that {@link #hidesReply() hides} names: {@code _GR_.<cluster>.<server>.} */
+    public static final int HIDDEN_REPLY_LENGTH = 19;
+
     private final ConnectionKind kind;
     private final @Nullable MessageSink skipped;
     private final @Nullable QueueNames queues;

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.routing;
 import dev.natsbroker.broker.message.OutboundMessage;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The messages that one thread takes into other accounts at this moment. A service may itself be imported from a third account, so one
@@ -19,8 +20,12 @@ final class Crossings {
     static final class Crossing {
         /** The message as it is published in the other account. */
         final OutboundMessage message = new OutboundMessage();
-        /** The length of the headers without what was added here. */
-        int headersLength;
+        /** Who has asked in the requests that crossed last. */
+        final RequestInfo.Recent requesters = new RequestInfo.Recent();
+
+        /** The account of the leaf node that has published it; null if it comes from elsewhere. */
+        @Nullable
+        String leafAccount;
         /** The account that it goes to. */
         String account = "";
     }
@@ -37,7 +42,7 @@ final class Crossings {
         }
         Crossing next = crossings.get(depth++);
         next.account = account;
-        next.headersLength = 0;
+        next.leafAccount = null;
         return next;
     }
 

@@ -1,9 +1,10 @@
 package dev.natsbroker.broker.routing;
 
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.message.HeaderEdit;
 import dev.natsbroker.broker.message.MessageOrigin;
 import dev.natsbroker.broker.message.OriginInfo;
-import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,14 +29,50 @@ public final class RequestInfo {
         this.share = share;
     }
 
+    /** A header, with all that it depends on. */
+    private record Written(
+            RequestInfo info,
+            @Nullable MessageOrigin origin,
+            @Nullable String account,
+            long roundTripNanos,
+            @Nullable String service,
+            HeaderEdit header) {}
+
+    /** The headers that one thread has written last, because requesters ask again. Owned by that thread. */
+    static final class Recent {
+        private final @Nullable Written[] written = new @Nullable Written[64];
+    }
+
     /**
-     * The header without its line end.
+     * The header. It replaces one that the request has: services trust it.
      *
-     * @param origin who asks; null for the server itself
+     * @param origin who asks; null for a leaf node and the server itself
+     * @param leafAccount the account of the leaf node that asks, or null
      * @param service the account that imports the service from a third one, if the request came through it
      */
-    byte[] headerLine(@Nullable MessageOrigin origin, @Nullable String service) {
-        return ("Nats-Request-Info: " + json(origin, service)).getBytes(StandardCharsets.UTF_8);
+    HeaderEdit header(
+            @Nullable MessageOrigin origin, @Nullable String leafAccount, @Nullable String service, Recent recent) {
+        String account = origin == null ? leafAccount : origin.account();
+        long roundTrip = origin == null ? 0 : origin.roundTripNanos();
+        int slot = (System.identityHashCode(origin) ^ System.identityHashCode(this)) & (recent.written.length - 1);
+        Written known = recent.written[slot];
+        if (known == null
+                || known.info != this
+                || known.origin != origin
+                || known.roundTripNanos != roundTrip
+                || !Objects.equals(known.account, account)
+                || !Objects.equals(known.service, service)) {
+            String value = origin == null && account != null ? ofLeafNode(account, service) : json(origin, service);
+            known = new Written(this, origin, account, roundTrip, service, new HeaderEdit("Nats-Request-Info", value));
+            recent.written[slot] = known;
+        }
+        return known.header;
+    }
+
+    private static String ofLeafNode(String account, @Nullable String service) {
+        StringBuilder json = new StringBuilder("{");
+        appendAccount(json, account, service);
+        return json.append('}').toString();
     }
 
     /** The value of the header. */

@@ -86,7 +86,7 @@ public final class RouteCache {
      * found in the cache otherwise.
      */
     private int keyLength(byte[] bytes, int offset, int length) {
-        if (bytes[offset] == '$') {
+        if (bytes[offset] == '$' || (bytes[offset] == '_' && length > 1 && bytes[offset + 1] == 'R')) {
             for (PrefixedSubjects family : PREFIXED) {
                 int key = family.keyLength(bytes, offset, length);
                 if (key > 0) {

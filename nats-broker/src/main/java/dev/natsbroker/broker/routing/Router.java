@@ -8,6 +8,7 @@ import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.MappingTable;
 import dev.natsbroker.broker.subject.Matches;
+import dev.natsbroker.broker.trace.Trace;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -25,6 +26,7 @@ public final class Router {
     private final DeliveryBatch batch;
     private final RandomGenerator random;
     private final WideDelivery wide;
+    private final Tracing tracing;
     private final Crossings crossings = new Crossings();
     private final Map<Account, RouteCache> caches = new IdentityHashMap<>();
 
@@ -33,6 +35,12 @@ public final class Router {
         this.batch = batch;
         this.random = random;
         this.wide = new WideDelivery(this, batch, random);
+        this.tracing = new Tracing(this, random);
+    }
+
+    /** Begins the traces of this thread's messages. */
+    public Tracing tracing() {
+        return tracing;
     }
 
     /** What was staged and is not flushed yet. */
@@ -43,6 +51,11 @@ public final class Router {
     /** The messages that this thread takes into other accounts. */
     Crossings crossings() {
         return crossings;
+    }
+
+    /** Chance, for this thread. */
+    RandomGenerator random() {
+        return random;
     }
 
     /** This thread's cache for {@code account}; publishers keep it instead of asking for each message. */
@@ -84,8 +97,8 @@ public final class Router {
     public int publish(Message message, RouteCache routes, MessageSource source) {
         Route route = routes.find(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
         Matches<Subscription> matches = route.matches();
-        if (!route.isLocal() || source.queues() != null) {
-            return wide.deliver(message, matches, source);
+        if (!route.isLocal() || source.queues() != null || source == MessageSource.SERVICE_IMPORT) {
+            return wide.deliver(message, matches, source, null);
         }
         MessageSink skipped = source.skipped();
         int taken = 0;
@@ -101,6 +114,19 @@ public final class Router {
             }
         }
         return taken;
+    }
+
+    /** The same for a message that may have a trace. */
+    public int publish(Message message, RouteCache routes, MessageSource source, @Nullable Trace trace) {
+        if (trace == null) {
+            return publish(message, routes, source);
+        }
+        Route route = routes.find(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
+        return wide.deliver(
+                message,
+                route.matches(),
+                source,
+                new TracedDelivery(trace, routes.account().name(), source, batch));
     }
 
     /** A random member gets the message; if it does not take it, the next one is asked, until all were. */

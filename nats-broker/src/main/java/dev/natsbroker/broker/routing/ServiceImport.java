@@ -2,12 +2,15 @@ package dev.natsbroker.broker.routing;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.message.ConnectionKind;
+import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.message.HeaderEdit;
 import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.message.MessageOrigin;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.subject.SubjectPairing;
-import java.nio.charset.StandardCharsets;
+import dev.natsbroker.broker.trace.Trace;
+import dev.natsbroker.broker.trace.TraceHeaders;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * that says who asks; {@link ServiceResponses} bring the responses back. Thread-safe.
  */
 public final class ServiceImport implements AccountBridge {
-    private static final byte[] NO_HEADERS = "NATS/1.0\r\n".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] HEADERS_END = "\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
-
     private final Account importer;
     private final Account exporter;
     private final SubjectPairing subjects;
@@ -59,27 +59,54 @@ public final class ServiceImport implements AccountBridge {
     }
 
     @Override
-    public int cross(Message request, MessageSource source, Router router) {
+    public int cross(Message request, MessageSource source, Router router, @Nullable Trace trace) {
         Crossings crossings = router.crossings();
         boolean isOfOtherServer = source.kind() == ConnectionKind.ROUTE || source.kind() == ConnectionKind.GATEWAY;
         if (isOfOtherServer || !crossings.mayBegin()) {
             return 0; // the server that the requester is connected to has done it
         }
-        Crossings.@Nullable Crossing before = crossings.isUnderWay() ? crossings.current() : null;
-        ServiceResponses.Expected expected = request.hasReply() ? responses.expect(request, importer, terms) : null;
-        ServiceLatency.@Nullable Measurement measurement =
-                expected == null || latency == null ? null : latency.begin(request, info.json(request.origin(), null));
-        if (expected != null && measurement != null) {
-            responses.measure(expected, measurement);
+        return trace == null ? send(request, source, router, null) : sendTraced(request, source, router, trace);
+    }
+
+    private int sendTraced(Message request, MessageSource source, Router router, Trace trace) {
+        trace.imported(
+                exporter.name(),
+                request,
+                subjects.map(request.subjectBuffer(), request.subjectOffset(), request.subjectLength()));
+        byte[] destination = Objects.requireNonNullElse(TraceHeaders.destination(request), trace.destination());
+        if (!terms.allowsTrace() || !TraceHeaders.isUsable(destination)) {
+            return trace.isOnly() ? 0 : send(TracedDelivery.disabled(request), source, router, null);
         }
+        // Other servers report in the account of the service; their reports come back as responses do.
+        HeaderEdit wayBack =
+                new HeaderEdit(TraceHeaders.DESTINATION, responses.expectReports(destination, importer, router));
+        Message onward = wayBack.copy(request, new OutboundMessage());
+        return send(trace.isOnly() ? onward : TraceHeaders.delivering(onward), source, router, trace);
+    }
+
+    private int send(Message request, MessageSource source, Router router, @Nullable Trace trace) {
+        Crossings crossings = router.crossings();
+        Crossings.@Nullable Crossing before = crossings.isUnderWay() ? crossings.current() : null;
+        boolean isAnswered = request.hasReply() && (trace == null || !trace.isOnly());
+
+        ServiceLatency.@Nullable Measurement measurement =
+                !isAnswered || latency == null ? null : latency.begin(request, info.json(request.origin(), null));
+        long expected =
+                isAnswered ? responses.expect(request, importer, terms, measurement, router) : OpenRequests.NONE;
         Crossings.Crossing crossing = crossings.begin(exporter.name());
         try {
-            write(request, before, expected, crossing);
+            if (before != null) {
+                crossing.leafAccount = before.leafAccount;
+            } else if (source.kind() == ConnectionKind.LEAF) {
+                crossing.leafAccount = importer.name();
+            }
+            write(request, before, expected, crossing, router.batch());
             if (measurement != null) {
                 measurement.handedOver();
             }
-            int taken = router.publish(crossing.message.view(), router.cacheOf(exporter), MessageSource.SYSTEM);
-            if (taken == 0 && expected != null) {
+            int taken = router.publish(
+                    crossing.message.view(), router.cacheOf(exporter), MessageSource.SERVICE_IMPORT, trace);
+            if (taken == 0 && isAnswered) {
                 responses.forget(expected);
                 if (measurement != null) {
                     measurement.failed(ServiceLatency.UNAVAILABLE, router);
@@ -94,30 +121,17 @@ public final class ServiceImport implements AccountBridge {
     private void write(
             Message request,
             Crossings.@Nullable Crossing before,
-            ServiceResponses.@Nullable Expected expected,
-            Crossings.Crossing crossing) {
-        byte[] subject = subjects.map(request.subjectBuffer(), request.subjectOffset(), request.subjectLength());
-        MessageOrigin origin = request.origin();
-        byte[] line = info.headerLine(origin, before == null ? null : before.account);
-        int kept = before == null ? request.headersLength() : before.headersLength;
-        int payload = request.bodyLength() - request.headersLength();
-        crossing.headersLength = kept;
-        OutboundMessage message = crossing.message.to(subject);
-        if (expected != null) {
-            message.reply(expected.subject(), 0, expected.subject().length);
+            long expected,
+            Crossings.Crossing crossing,
+            DeliveryBatch batch) {
+        byte[] subject = batch.subjectSpace(subjects.roomFor(request.subjectLength()));
+        int length = subjects.map(request.subjectBuffer(), request.subjectOffset(), request.subjectLength(), subject);
+        OutboundMessage message = crossing.message.to(subject, 0, length);
+        if (expected != OpenRequests.NONE) {
+            byte[] reply = responses.subjectOf(expected, batch.subjectSpace(ServiceResponses.SUBJECT_LENGTH));
+            message.reply(reply, 0, ServiceResponses.SUBJECT_LENGTH);
         }
-        // The last line end of a header block makes way for the new line.
-        int fields = kept > 0 ? kept - 2 : NO_HEADERS.length;
-        message.openBody(fields + line.length + HEADERS_END.length, payload);
-        if (kept > 0) {
-            message.put(request.buffer(), request.bodyOffset(), fields);
-        } else {
-            message.put(NO_HEADERS);
-        }
-        message.put(line)
-                .put(HEADERS_END)
-                .put(request.buffer(), request.bodyOffset() + request.headersLength(), payload)
-                .close();
-        message.view().origin(origin);
+        info.header(request.origin(), crossing.leafAccount, before == null ? null : before.account, crossing.requesters)
+                .copyBody(request, message);
     }
 }

@@ -6,15 +6,14 @@ import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.trace.Trace;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Map;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,15 +22,27 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServiceResponses implements AccountBridge {
     private static final String DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+    private static final int[] VALUES =
+            IntStream.range(0, 256).map(DIGITS::indexOf).toArray();
+    private static final int BASE = DIGITS.length();
     private static final int ID_LENGTH = 6;
+    private static final long IDS = (long) Math.pow(BASE, ID_LENGTH);
+    private static final String MARK = "_R_.";
+
+    /** The length of the subjects that services reply to. */
+    static final int SUBJECT_LENGTH = MARK.length() + ID_LENGTH + 1 + ID_LENGTH;
 
     /**
      * What a requester may expect.
      *
      * @param isSingle whether there is one response; if not, an empty one is the last
      * @param thresholdNanos how long a response may take, or the pause between two of them
+     * @param allowsTrace whether the trace of a request goes on in the account of the service
      */
-    public record Terms(boolean isSingle, long thresholdNanos) {}
+    public record Terms(boolean isSingle, long thresholdNanos, boolean allowsTrace) {}
+
+    /** Any number of servers may report on a traced request, and none has a reason to take long. */
+    private static final Terms OF_REPORTS = new Terms(false, TimeUnit.SECONDS.toNanos(10), false);
 
     /** Looks whether a response is there when its time is over. */
     public interface Watch {
@@ -39,152 +50,151 @@ public final class ServiceResponses implements AccountBridge {
         void watch(long nanos, Consumer<Router> task);
     }
 
-    /** A request that is not answered yet. */
-    static final class Expected {
-        private final byte[] subject;
-        private final String id;
-        private final Account requester;
-        private final byte[] reply;
-        private final Terms terms;
-        private volatile long lastNanos;
-        private ServiceLatency.@Nullable Measurement measurement;
-
-        private Expected(byte[] subject, String id, Account requester, byte[] reply, Terms terms, long now) {
-            this.subject = subject;
-            this.id = id;
-            this.requester = requester;
-            this.reply = reply;
-            this.terms = terms;
-            this.lastNanos = now;
-        }
-
-        /** Where the service has to reply. */
-        byte[] subject() {
-            return subject;
-        }
-
-        private boolean isOverdue(long now) {
-            return now - lastNanos > terms.thresholdNanos();
-        }
-    }
-
     private final Account account;
     private final BrokerClock clock;
-    private final RandomGenerator random;
     private final Watch overdue;
-    private final String start;
+    private final byte[] start;
     private final AtomicBoolean listens = new AtomicBoolean();
-    private final Map<String, Expected> expected = new ConcurrentHashMap<>();
-    /** In the order of the requests, to find those that nobody answers. */
-    private final Queue<Expected> oldest = new ConcurrentLinkedQueue<>();
+    private final OpenRequests open = new OpenRequests(IDS);
 
     /**
      * The responses of {@code account}.
      *
-     * @param random a source that may be used from several threads
      * @param overdue looks after measured requests, which get no response
      */
     public ServiceResponses(Account account, BrokerClock clock, RandomGenerator random, Watch overdue) {
         this.account = account;
         this.clock = clock;
-        this.random = random;
         this.overdue = overdue;
-        this.start = "_R_." + newId() + ".";
+        this.start = (MARK + "0".repeat(ID_LENGTH) + '.').getBytes(StandardCharsets.US_ASCII);
+        writeId(random.nextLong(IDS), start, MARK.length());
     }
 
-    private String newId() {
-        char[] id = new char[ID_LENGTH];
-        for (int i = 0; i < id.length; i++) {
-            id[i] = DIGITS.charAt(random.nextInt(DIGITS.length()));
+    private static void writeId(long number, byte[] target, int offset) {
+        long rest = number;
+        for (int i = ID_LENGTH - 1; i >= 0; i--) {
+            target[offset + i] = (byte) DIGITS.charAt((int) (rest % BASE));
+            rest /= BASE;
         }
-        return new String(id);
     }
 
-    /** Notes a request of {@code requester}, which has a reply subject. */
-    Expected expect(Message request, Account requester, Terms terms) {
-        if (!listens.getAndSet(true)) {
-            byte[] all = (start + ">").getBytes(StandardCharsets.US_ASCII);
+    /** The number of the request that {@code response} answers; negative if it names none. */
+    private long numberOf(Message response) {
+        if (response.subjectLength() != SUBJECT_LENGTH) {
+            return OpenRequests.NONE;
+        }
+        long number = 0;
+        for (int i = start.length; i < SUBJECT_LENGTH; i++) {
+            int digit = VALUES[response.subjectBuffer()[response.subjectOffset() + i] & 0xff];
+            if (digit < 0) {
+                return OpenRequests.NONE;
+            }
+            number = number * BASE + digit;
+        }
+        return number;
+    }
+
+    /** Writes the {@link #SUBJECT_LENGTH} bytes of the subject where the service has to reply, and returns {@code target}. */
+    byte[] subjectOf(long number, byte[] target) {
+        System.arraycopy(start, 0, target, 0, start.length);
+        writeId(number, target, start.length);
+        return target;
+    }
+
+    /** Notes a request of {@code requester}, which has a reply subject, and returns its number. */
+    long expect(
+            Message request,
+            Account requester,
+            Terms terms,
+            ServiceLatency.@Nullable Measurement measurement,
+            Router router) {
+        listen();
+        long now = clock.nanoTime();
+        long ofSlot = terms.isSingle() && measurement == null
+                ? open.addToSlot(request, requester, terms, now, router.random())
+                : OpenRequests.NONE;
+        if (ofSlot >= 0) {
+            return ofSlot;
+        }
+        OpenRequest added = new OpenRequest(requester, terms);
+        added.measurement = measurement;
+        added.replyTo(request.buffer(), request.replyOffset(), request.replyLength(), now);
+        long number = open.add(added, router.random());
+        if (measurement != null) {
+            overdue.watch(terms.thresholdNanos(), later -> {
+                if (open.release(number, added, true)) {
+                    measurement.failed(ServiceLatency.TIMEOUT, later);
+                }
+            });
+        }
+        return number;
+    }
+
+    /** The subject in this account by which reports on a traced request reach {@code destination} in that of the requester. */
+    String expectReports(byte[] destination, Account requester, Router router) {
+        listen();
+        OpenRequest added = new OpenRequest(requester, OF_REPORTS);
+        added.replyTo(destination, 0, destination.length, clock.nanoTime());
+        return new String(
+                subjectOf(open.add(added, router.random()), new byte[SUBJECT_LENGTH]), StandardCharsets.US_ASCII);
+    }
+
+    private void listen() {
+        if (!listens.get() && !listens.getAndSet(true)) {
+            byte[] all = Arrays.copyOf(start, start.length + 1);
+            all[start.length] = '>';
             account.interest().add(new Subscription(this, all, null, new byte[] {'r'}));
         }
-        long now = clock.nanoTime();
-        forgetOverdue(now);
-        byte[] reply = Arrays.copyOfRange(
-                request.buffer(), request.replyOffset(), request.replyOffset() + request.replyLength());
-        while (true) {
-            String id = newId();
-            Expected added =
-                    new Expected((start + id).getBytes(StandardCharsets.US_ASCII), id, requester, reply, terms, now);
-            if (expected.putIfAbsent(id, added) == null) {
-                oldest.add(added);
-                return added;
-            }
-        }
-    }
-
-    /** Has the time of {@code request} measured. Called before it is sent. */
-    void measure(Expected request, ServiceLatency.Measurement measurement) {
-        request.measurement = measurement;
-        overdue.watch(request.terms.thresholdNanos(), router -> {
-            if (expected.remove(request.id, request)) {
-                measurement.failed(ServiceLatency.TIMEOUT, router);
-            }
-        });
     }
 
     /** Nobody has taken the request. */
-    void forget(Expected request) {
-        expected.remove(request.id, request);
-    }
-
-    private void forgetOverdue(long now) {
-        for (Expected first = oldest.peek(); first != null; first = oldest.peek()) {
-            boolean isOpen = expected.get(first.id) == first;
-            if (isOpen && !first.isOverdue(now) || !oldest.remove(first)) {
-                return;
-            }
-            expected.remove(first.id, first);
-        }
+    void forget(long number) {
+        open.remove(number);
     }
 
     @Override
-    public int cross(Message response, MessageSource source, Router router) {
-        Expected request = find(response);
-        Crossings crossings = router.crossings();
-        if (request == null || !crossings.mayBegin() || request.isOverdue(clock.nanoTime())) {
+    public int cross(Message response, MessageSource source, Router router, @Nullable Trace trace) {
+        long number = numberOf(response);
+        OpenRequest request = number < 0 || !router.crossings().mayBegin() ? null : open.take(number);
+        if (request == null) {
             return 0;
         }
-        boolean isLast = request.terms.isSingle() || response.bodyLength() == 0;
-        if (isLast && !expected.remove(request.id, request)) {
-            return 0; // another one was quicker
+        long now = clock.nanoTime();
+        boolean isInTime = !request.isOverdue(now);
+        if (isInTime && trace != null) {
+            trace.imported(request.requester.name(), response, Arrays.copyOf(request.reply, request.replyLength));
         }
-        request.lastNanos = clock.nanoTime();
-        Crossings.Crossing crossing = crossings.begin(request.requester.name());
+        if (!isInTime || (trace != null && trace.isOnly())) {
+            open.release(number, request, false);
+            return 0;
+        }
+        if (!request.terms.isSingle()) {
+            request.lastNanos = now;
+        }
+        return respond(trace == null ? response : TracedDelivery.disabled(response), number, request, router);
+    }
+
+    private int respond(Message response, long number, OpenRequest request, Router router) {
+        Account requester = request.requester;
+        ServiceLatency.Measurement measurement = request.measurement;
+        boolean isLast = request.terms.isSingle() || response.bodyLength() == 0;
+        Crossings.Crossing crossing = router.crossings().begin(requester.name());
         try {
-            ServiceLatency.Measurement measurement = request.measurement;
+            OutboundMessage message = crossing.message.to(request.reply, 0, request.replyLength);
+            if (!open.release(number, request, isLast)) {
+                return 0; // another one was quicker
+            }
             if (measurement != null && isLast) {
                 measurement.answered(response, router);
             }
-            crossing.headersLength = response.headersLength();
-            write(response, request, crossing.message);
-            return router.publish(crossing.message.view(), router.cacheOf(request.requester), MessageSource.SYSTEM);
+            write(response, message);
+            return router.publish(message.view(), router.cacheOf(requester), MessageSource.SERVICE_IMPORT);
         } finally {
-            crossings.end();
+            router.crossings().end();
         }
     }
 
-    private @Nullable Expected find(Message response) {
-        int length = response.subjectLength() - start.length();
-        return length != ID_LENGTH
-                ? null
-                : expected.get(new String(
-                        response.subjectBuffer(),
-                        response.subjectOffset() + start.length(),
-                        length,
-                        StandardCharsets.US_ASCII));
-    }
-
-    private static void write(Message response, Expected request, OutboundMessage message) {
-        message.to(request.reply);
+    private static void write(Message response, OutboundMessage message) {
         if (response.isShownAsAnother()) {
             message.shownAs(response.shownBuffer(), response.shownOffset(), response.shownLength());
         }

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.routing;
 
+import dev.natsbroker.broker.account.ShadowLink;
+import dev.natsbroker.broker.account.ShadowSink;
 import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
@@ -8,6 +10,7 @@ import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.Matches;
+import dev.natsbroker.broker.trace.Trace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -41,6 +44,9 @@ final class WideDelivery {
     private int used;
     private int taken;
 
+    /** Stands between the present message and its receivers, if it is traced. */
+    private @Nullable TracedDelivery traced;
+
     WideDelivery(Router router, DeliveryBatch batch, RandomGenerator random) {
         this.router = router;
         this.batch = batch;
@@ -52,8 +58,11 @@ final class WideDelivery {
      *
      * @return how many receivers took the message; another server counts as one
      */
-    int deliver(Message message, Matches<Subscription> matches, MessageSource source) {
+    int deliver(Message message, Matches<Subscription> matches, MessageSource source, @Nullable TracedDelivery tracer) {
         taken = 0;
+        if (traced != null || tracer != null) { // storing a reference costs the collector's mark
+            traced = tracer;
+        }
         for (int i = 0, n = matches.plainCount(); i < n; i++) {
             offerPlain(message, matches.plain(i), source);
             batch.flushIfWide();
@@ -66,15 +75,15 @@ final class WideDelivery {
         }
         depart(message, source);
         int takenHere = taken;
-        return takenHere + cross(message, matches, source);
+        return takenHere + cross(message, matches, source, tracer == null ? null : tracer.trace());
     }
 
     /** Takes the message into other accounts. Last, because it may come back here there. */
-    private int cross(Message message, Matches<Subscription> matches, MessageSource source) {
+    private int cross(Message message, Matches<Subscription> matches, MessageSource source, @Nullable Trace trace) {
         int takenThere = 0;
         for (int i = 0, n = matches.plainCount(); i < n; i++) {
             if (matches.plain(i).sink() instanceof AccountBridge bridge) {
-                takenThere += bridge.cross(message, source, router);
+                takenThere += bridge.cross(message, source, router, trace);
             }
         }
         return takenThere;
@@ -83,6 +92,12 @@ final class WideDelivery {
     private void offerPlain(Message message, Subscription subscription, MessageSource source) {
         MessageSink sink = subscription.sink();
         if (sink == source.skipped() || sink instanceof AccountBridge) {
+            if (traced != null) {
+                traced.skipped(subscription);
+            }
+            return;
+        }
+        if (isKeptFrom(sink, source)) {
             return;
         }
         if (!(sink instanceof LinkSink link)) {
@@ -92,8 +107,15 @@ final class WideDelivery {
         }
     }
 
+    /** What one tenant asks of a service is not for the others, even if the account of the service exports that subject as a stream. */
+    private static boolean isKeptFrom(MessageSink sink, MessageSource source) {
+        return source == MessageSource.SERVICE_IMPORT && (sink instanceof ShadowSink || sink instanceof ShadowLink);
+    }
+
     private boolean offer(Message message, Subscription subscription) {
-        boolean isTaken = subscription.sink().deliver(message, subscription, batch);
+        boolean isTaken = traced == null
+                ? subscription.sink().deliver(message, subscription, batch)
+                : traced.offer(message, subscription);
         taken += isTaken ? 1 : 0;
         return isTaken;
     }
@@ -154,7 +176,7 @@ final class WideDelivery {
      */
     private static int distance(Subscription member, MessageSource source) {
         MessageSink sink = member.sink();
-        if (sink == source.skipped() || member.isClosed()) {
+        if (sink == source.skipped() || member.isClosed() || isKeptFrom(sink, source)) {
             return OUT_OF_REACH;
         }
         if (!(sink instanceof LinkSink link)) {
@@ -174,7 +196,7 @@ final class WideDelivery {
 
     private Departure departureTo(LinkSink link) {
         for (int i = 0; i < used; i++) {
-            if (departures.get(i).link == link) {
+            if (link.equals(departures.get(i).link)) {
                 return departures.get(i);
             }
         }
@@ -191,12 +213,16 @@ final class WideDelivery {
         for (int i = 0; i < used; i++) {
             Departure departure = departures.get(i);
             LinkSink link = departure.link;
-            if (link != null && link.forward(message, source, departure.queues, batch)) {
+            if (link != null && forward(message, source, link, departure.queues)) {
                 taken++;
             }
             departure.link = null;
             departure.queues.clear();
         }
         used = 0;
+    }
+
+    private boolean forward(Message message, MessageSource source, LinkSink link, QueueNames queues) {
+        return traced == null ? link.forward(message, source, queues, batch) : traced.forward(message, link, queues);
     }
 }

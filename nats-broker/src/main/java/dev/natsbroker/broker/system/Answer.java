@@ -2,11 +2,6 @@ package dev.natsbroker.broker.system;
 
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.JsonWritable;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.JsonNode;
@@ -65,20 +60,5 @@ record Answer(@Nullable JsonNode data, int code, String error) {
             json.writeEndObject();
         }
         json.writeEndObject();
-    }
-
-    /** The headers of a compressed answer. */
-    static byte[] gzipHeaders() {
-        return "NATS/1.0\r\nContent-Encoding: gzip\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
-    }
-
-    static byte[] gzip(byte[] json) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (GZIPOutputStream out = new GZIPOutputStream(bytes)) {
-            out.write(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // memory does not fail
-        }
-        return bytes.toByteArray();
     }
 }

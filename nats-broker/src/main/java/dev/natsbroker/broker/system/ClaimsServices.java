@@ -6,6 +6,7 @@ import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.jwt.AccountRegistry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,7 @@ final class ClaimsServices {
                         .getOrDefault(account == null ? "" : account, "")
                         .getBytes(StandardCharsets.UTF_8));
             case "DELETE" -> List.of(delete(text));
-            default -> pack();
+            default -> Arrays.equals(body, accounts.digest()) ? List.of(new byte[0]) : pack();
         };
     }
 

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.config.IdentityOptions;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.JsonWritable;
 import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.ServersView;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import tools.jackson.core.JsonGenerator;
@@ -27,6 +28,11 @@ final class ServerIdentity implements JsonWritable {
         boolean hasJetStream = view.jetStream() != null;
         json.writeStartObject();
         writeNames(json);
+        ServersView servers = view.servers();
+        String cluster = servers == null ? null : servers.clusterName();
+        if (cluster != null && !cluster.isEmpty()) {
+            json.writeStringProperty("cluster", cluster);
+        }
         if (domain != null) {
             json.writeStringProperty("domain", domain);
         }

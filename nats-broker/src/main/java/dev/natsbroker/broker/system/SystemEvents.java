@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
@@ -138,7 +139,7 @@ final class SystemEvents implements ClientWatcher {
         }
         json.writeStringProperty("name_tag", client.account());
         json.writeStringProperty("kind", "Client");
-        json.writeStringProperty("client_type", "nats");
+        json.writeStringProperty("client_type", client.type());
         json.writeEndObject();
     }
 
@@ -209,6 +210,13 @@ final class SystemEvents implements ClientWatcher {
                         return true;
                     })
                     .join();
+        }
+    }
+
+    /** Publishes an event of this server, if anybody listens; {@code event} is the end of its subject. */
+    void tell(String event, String type, Consumer<JsonGenerator> members) {
+        if (interest.isPresent()) {
+            lane.execute(() -> publisher.publish(ofServer(event), events.write(type, members)));
         }
     }
 

@@ -66,9 +66,9 @@ final class SystemRequest {
         return PageService.named(token(2)) != null;
     }
 
-    /** Whether the sender takes a compressed answer. */
-    boolean acceptsGzip() {
-        return acceptedEncoding != null && acceptedEncoding.contains("gzip");
+    /** How the sender wants the answer compressed. */
+    Encoding encoding() {
+        return Encoding.accepted(acceptedEncoding);
     }
 
     /** Who asks; null if that is not known. */

@@ -2,7 +2,9 @@ package dev.natsbroker.broker.system;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Accounts;
+import dev.natsbroker.broker.config.ResolverOptions;
 import dev.natsbroker.broker.jwt.AccountRegistry;
+import dev.natsbroker.broker.jwt.KeptAccounts;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.LaneIntake;
 import dev.natsbroker.broker.message.Publisher;
@@ -23,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * and answers leave on the control lane; in between a thread of their own works on them, one after the other.
  */
 public final class SystemServices {
-    private static final byte[] NO_BYTES = {};
 
     /** What every account may ask for; an answer shows nothing of other accounts. */
     private static final List<String> OF_ACCOUNTS =
@@ -68,6 +69,8 @@ public final class SystemServices {
     private final Ways ways;
     private final ServerLog log;
     private final SystemAnswers answers;
+    private final TraceReporter traces;
+    private final Administration administration;
     private final List<String> aboutClaims;
     private final @Nullable SystemEvents events;
     private final Map<Account, ServedAccount> served = new IdentityHashMap<>();
@@ -89,7 +92,9 @@ public final class SystemServices {
         this.view = view;
         this.ways = ways;
         this.log = log;
+        this.administration = administration;
         ServerIdentity server = new ServerIdentity(view);
+        this.traces = new TraceReporter(view, server, ways, log);
         EventWriter writer = new EventWriter(view, server, ids);
         ServerFigures figures = new ServerFigures(view, writer, pages);
         AccountRegistry accounts = administration.accounts();
@@ -115,15 +120,25 @@ public final class SystemServices {
 
     /** Begins to answer, and to tell what happens. */
     public void start() {
+        view.loops().forEach(loop -> loop.router().tracing().reportTo(traces));
         serveAccounts();
         if (events != null) {
             view.clients().watch(events);
+            RevocationEvents revocations = new RevocationEvents(events);
+            view.loops().forEach(loop -> loop.watchRevocations(revocations));
             events.follow();
         }
         Account system = view.accounts().systemAccount();
         if (system != null && view.options().cluster().enabled()) {
             PeerAccounts peers = new PeerAccounts(view.accounts(), view.serverId());
             peers.follow(system, ways.intake().sinkOf(peers));
+        }
+        ResolverOptions resolver = view.options().authorization().operator().resolver();
+        if (system != null
+                && resolver != null
+                && view.options().hasOtherServers()
+                && administration.accounts() instanceof KeptAccounts kept) {
+            new ClaimsSync(view, system, kept, administration.operators(), ways, log).start(resolver.interval());
         }
     }
 
@@ -182,14 +197,13 @@ public final class SystemServices {
     /** Works on a request. Called on the lane. */
     void begin(ServedAccount sender, SystemRequest request) {
         ways.worker().execute(() -> {
-            boolean isCompressed = request.acceptsGzip() && request.isForPage();
-            List<byte[]> answers = answers(request);
+            Encoding encoding = request.isForPage() ? request.encoding() : Encoding.NONE;
             List<byte[]> payloads =
-                    isCompressed ? answers.stream().map(Answer::gzip).toList() : answers;
+                    answers(request).stream().map(encoding::encode).toList();
             // One after the other: answers are large, and whoever asks for many has to take them.
             ways.lane()
                     .ask(() -> {
-                        sender.finish(request, isCompressed ? Answer.gzipHeaders() : NO_BYTES, payloads);
+                        sender.finish(request, encoding.headers(), payloads);
                         return true;
                     })
                     .join();

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.transport;
 
 import dev.natsbroker.broker.config.OcspPeerOptions;
+import dev.natsbroker.broker.link.RevocationWatcher;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.net.URI;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,12 +46,13 @@ final class RevocationCheck {
      *
      * @param sent the certificates that the client has sent, its own first
      */
-    CompletableFuture<String> problemOf(List<X509Certificate> sent) {
+    CompletableFuture<String> problemOf(List<X509Certificate> sent, RevocationWatcher watcher) {
         return CompletableFuture.supplyAsync(() -> links(sent)).thenCompose(links -> {
             CompletableFuture<String> problem = CompletableFuture.completedFuture(NO_PROBLEM);
             for (IssuedCertificate link : links) {
-                problem = problem.thenCompose(
-                        found -> found.isEmpty() ? problemOf(link) : CompletableFuture.completedFuture(found));
+                Consumer<String> onInvalid = status -> watcher.linkInvalid(sent.get(0), link.certificate(), status);
+                problem = problem.thenCompose(found ->
+                        found.isEmpty() ? problemOf(link, onInvalid) : CompletableFuture.completedFuture(found));
             }
             return problem;
         });
@@ -63,19 +66,20 @@ final class RevocationCheck {
         }
     }
 
-    private CompletableFuture<String> problemOf(IssuedCertificate link) {
+    private CompletableFuture<String> problemOf(IssuedCertificate link, Consumer<String> onInvalid) {
         URI responder = link.responder();
         if (responder == null) {
             return CompletableFuture.completedFuture(NO_PROBLEM);
         }
         OcspResponse known = kept.get(link.certificate());
         if (known != null && isCurrent(known)) {
-            return CompletableFuture.completedFuture(judge(link, known));
+            return CompletableFuture.completedFuture(judge(link, known, onInvalid));
         }
         return responders
                 .ask(responder, link, options.responderTimeout())
-                .handleAsync((answer, failure) ->
-                        answer == null ? unanswered(link, known, String.valueOf(failure)) : answered(link, answer));
+                .handleAsync((answer, failure) -> answer == null
+                        ? unanswered(link, known, String.valueOf(failure))
+                        : answered(link, answer, onInvalid));
     }
 
     private boolean isCurrent(OcspResponse response) {
@@ -88,7 +92,7 @@ final class RevocationCheck {
         return options.allowWhenUnreachable() && !wasRevoked ? warn(link, problem) : refuse(link, problem);
     }
 
-    private String answered(IssuedCertificate link, byte[] body) {
+    private String answered(IssuedCertificate link, byte[] body, Consumer<String> onInvalid) {
         Instant now = clock.now();
         OcspResponse response;
         try {
@@ -103,7 +107,7 @@ final class RevocationCheck {
                             + response.until() + ", now " + now);
         }
         keep(link.certificate(), response);
-        return judge(link, response);
+        return judge(link, response, onInvalid);
     }
 
     private void keep(X509Certificate certificate, OcspResponse response) {
@@ -115,12 +119,13 @@ final class RevocationCheck {
         }
     }
 
-    private String judge(IssuedCertificate link, OcspResponse response) {
-        return switch (response.status()) {
-            case GOOD -> NO_PROBLEM;
-            case REVOKED -> refuse(link, "revoked");
-            case UNKNOWN -> options.unknownIsGood() ? NO_PROBLEM : refuse(link, "unknown to its issuer");
-        };
+    private String judge(IssuedCertificate link, OcspResponse response, Consumer<String> onInvalid) {
+        boolean isRevoked = response.status() == OcspResponse.Status.REVOKED;
+        if (response.status() == OcspResponse.Status.GOOD || (!isRevoked && options.unknownIsGood())) {
+            return NO_PROBLEM;
+        }
+        onInvalid.accept(isRevoked ? "revoked" : "unknown");
+        return refuse(link, isRevoked ? "revoked" : "unknown to its issuer");
     }
 
     private String refuse(IssuedCertificate link, String problem) {

@@ -33,7 +33,7 @@ final class RevocationGate extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext channel) {
         channel.channel().config().setAutoRead(false); // what is held back has to stay small
-        check.problemOf(info.peerCertificates())
+        check.problemOf(info.peerCertificates(), client.revocations())
                 .whenComplete((problem, failure) -> channel.executor()
                         .execute(() -> settle(channel, failure == null ? problem : failure.toString())));
     }
@@ -43,6 +43,9 @@ final class RevocationGate extends ChannelInboundHandlerAdapter {
             return; // the client has gone
         }
         if (!problem.isEmpty()) {
+            info.peerCertificates().stream()
+                    .findFirst()
+                    .ifPresent(peer -> client.revocations().rejected(client.kindName(), peer));
             fail(problem);
             return;
         }

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.websocket;
 import dev.natsbroker.broker.config.WebSocketOptions;
 import dev.natsbroker.broker.connection.WebRequest;
 import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.link.RevocationWatcher;
 import dev.natsbroker.broker.link.TlsCandidate;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.runtime.Timers;
@@ -223,6 +224,11 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
     @Override
     public void tlsEstablished(TlsInfo info) {
         tls = new TlsInfo(info.version(), info.cipherSuite(), info.peerCertificates(), false);
+    }
+
+    @Override
+    public RevocationWatcher revocations() {
+        return loop.revocations();
     }
 
     @Override

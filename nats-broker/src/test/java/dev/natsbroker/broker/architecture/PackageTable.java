@@ -40,13 +40,15 @@ final class PackageTable {
         row("auth", "config", "message", "subject", "runtime");
         row("account", "auth", "config", "message", "subject", "runtime");
         row("events", "json", "message", "runtime");
-        row("routing", "account", "json", "message", "subject", "runtime");
+        row("trace", "account", "json", "message", "subject");
+        row("routing", "trace", "account", "config", "json", "message", "subject", "runtime");
         row("link", "lane", "routing", "account", "message", "runtime");
         row(
                 "connection",
                 "link",
                 "routing",
                 "account",
+                "trace",
                 "auth",
                 "events",
                 "protocol",
@@ -108,7 +110,7 @@ final class PackageTable {
         monitoringRow("monitoring.jetstream", "monitoring");
         monitoringRow("monitoring.meters", "monitoring.jetstream", "monitoring");
         monitoringRow("monitoring.pages", "monitoring.jetstream", "monitoring");
-        monitoringRow("system", "jwt", "monitoring.pages", "monitoring.jetstream", "monitoring");
+        monitoringRow("system", "jwt", "trace", "monitoring.pages", "monitoring.jetstream", "monitoring");
         // The root wires everything; nobody depends on it.
         row("", ALLOWED.keySet().toArray(String[]::new));
     }
@@ -127,6 +129,7 @@ final class PackageTable {
                 "transport",
                 "link",
                 "routing",
+                "trace",
                 "account",
                 "auth",
                 "protocol",

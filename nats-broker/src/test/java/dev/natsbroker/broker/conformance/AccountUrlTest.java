@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
+import com.sun.net.httpserver.HttpsServer;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.OperatorOptions;
+import dev.natsbroker.broker.transport.TlsFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -24,6 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -127,7 +132,8 @@ class AccountUrlTest {
                 "operator: " + Tokens.operator(OPERATOR, ""),
                 "system_account: " + SYSTEM.publicKey(),
                 "authorization { timeout: " + timeoutSeconds + " }",
-                "resolver: URL(http://127.0.0.1:" + web.getAddress().getPort() + "/jwt)");
+                "resolver: URL(" + (web instanceof HttpsServer ? "https" : "http") + "://127.0.0.1:"
+                        + web.getAddress().getPort() + "/jwt)");
     }
 
     private static String login(NKey account) {
@@ -301,5 +307,63 @@ class AccountUrlTest {
         assertThatThrownBy(this::start)
                 .hasMessageContaining("could not fetch <\"http://127.0.0.1:"
                         + web.getAddress().getPort() + "/jwt");
+    }
+
+    @Test
+    void shouldLetUsersOnlyIntoPinnedAccounts() {
+        try (TestServer server = start(20, "resolver_pinned_accounts: [" + IMPORTER.publicKey() + "]")) {
+            assertThat(canLogIn(server, IMPORTER)).isTrue();
+            assertThat(canLogIn(server, SYSTEM)).isTrue();
+            assertThat(canLogIn(server, EXPORTER)).isFalse();
+            assertThat(canLogIn(server, OTHER)).isFalse();
+            assertThat(asked).doesNotContain(OTHER.publicKey());
+        }
+        assertThatThrownBy(() -> start(20, "resolver_pinned_accounts: x"))
+                .hasMessageContaining("pinned account key \"x\" is not a valid public account nkey");
+    }
+
+    @Test
+    void shouldAskWithTheCertificatesOfTheResolver() throws IOException {
+        demandCertificates();
+        String own = "cert_file: \"" + TlsFiles.path("client.pem") + "\", key_file: \""
+                + TlsFiles.path("client-key.pem") + '"';
+        String authority = "ca_file: \"" + TlsFiles.path("ca.pem") + '"';
+
+        for (String trust : List.of(authority, "insecure: true")) {
+            try (TestServer server = start(20, "resolver_tls { " + own + ", " + trust + " }")) {
+                assertThat(canLogIn(server, EXPORTER)).isTrue();
+            }
+        }
+        for (String half : List.of(own, authority)) {
+            assertThatThrownBy(() -> start(2, "resolver_tls { " + half + " }")).hasMessageContaining("could not fetch");
+        }
+    }
+
+    private void demandCertificates() throws IOException {
+        web.stop(0);
+        HttpsServer secure = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        secure.setHttpsConfigurator(new HttpsConfigurator(TlsFiles.client("server-ec")) {
+            @Override
+            public void configure(HttpsParameters connection) {
+                SSLParameters parameters = getSSLContext().getDefaultSSLParameters();
+                parameters.setNeedClientAuth(true);
+                connection.setSSLParameters(parameters);
+            }
+        });
+        web = secure;
+        web.setExecutor(threads);
+        web.createContext("/jwt/", this::answer);
+        web.start();
+    }
+
+    @Test
+    void shouldTraceAsTheTokenOfAnAccountSays() {
+        accounts.put(OTHER.publicKey(), Tokens.account(OPERATOR, OTHER, "", "'trace':{'dest':'reports'}"));
+        try (TestServer server = start();
+                RawClient client = server.connect(login(OTHER), "\"headers\":true")) {
+            client.send("SUB reports 1\r\nHPUB x" + TraceClient.body("traceparent: 00-4bf9-00f0-01"));
+
+            assertThat(client.readLine()).startsWith("MSG reports 1 ");
+        }
     }
 }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 /** Clients whose certificates an authority is asked about, as nats-server 2.15.1 lets them in or turns them away. */
 class RevokedClientsTest {
@@ -158,5 +159,32 @@ class RevokedClientsTest {
 
         assertThatThrownBy(() -> TestServer.start(conf))
                 .hasMessageContaining("OCSP peer verification for client connections requires TLS verify (mTLS)");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"REVOKED, revoked", "UNKNOWN, unknown"})
+    void shouldTellTheSystemAccount(Answer answer, String status) throws IOException {
+        authority.say(answer);
+        try (TestServer server = TestServer.start(
+                        tls("{ verify: true, ca_timeout: 20 }"),
+                        "allow_non_tls: true",
+                        "system_account: S",
+                        "accounts { S { users: [{ user: s, password: p }] } }");
+                TraceClient links = new TraceClient(server, "s", "$SYS.SERVER.*.OCSP.PEER.LINK.INVALID");
+                TraceClient rejections = new TraceClient(server, "s", "$SYS.SERVER.*.OCSP.PEER.CONN.REJECT")) {
+            assertThat(isLetIn(server, authority.client(true))).isFalse();
+
+            JsonNode invalid = links.report();
+            assertThat(invalid.path("type").asString()).isEqualTo("io.nats.server.advisory.v1.ocsp_peer_link_invalid");
+            assertThat(invalid.path("reason").asString()).isEqualTo("Invalid OCSP response status: " + status);
+            assertThat(invalid.path("link").propertyNames()).containsExactly("subject", "issuer", "fingerprint", "raw");
+            assertThat(invalid.at("/link/issuer").asString()).isEqualTo("CN=Asked CA,O=NATS broker tests");
+            assertThat(invalid.at("/link/fingerprint").asString()).hasSize(44);
+            JsonNode rejected = rejections.report();
+            assertThat(rejected.path("type").asString()).isEqualTo("io.nats.server.advisory.v1.ocsp_peer_reject");
+            assertThat(rejected.path("kind").asString()).isEqualTo("Client");
+            assertThat(rejected.path("reason").asString()).isEqualTo("client not OCSP valid");
+            assertThat(rejected.path("peer")).isEqualTo(invalid.path("peer")).isEqualTo(invalid.path("link"));
+        }
     }
 }

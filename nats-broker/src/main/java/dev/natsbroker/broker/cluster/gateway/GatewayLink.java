@@ -13,6 +13,7 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.message.TracedConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -63,6 +64,11 @@ final class GatewayLink implements LinkSink {
     @Override
     public boolean takesFrom(MessageSource from, boolean directed) {
         return from.kind() != ConnectionKind.ROUTE && from.kind() != ConnectionKind.GATEWAY;
+    }
+
+    @Override
+    public TracedConnection traced() {
+        return gateway.traced();
     }
 
     @Override

@@ -19,6 +19,7 @@ import dev.natsbroker.broker.protocol.PeerMessage;
 import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.routing.RouteCache;
 import dev.natsbroker.broker.routing.Router;
+import dev.natsbroker.broker.routing.Tracing;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -163,7 +164,11 @@ final class InboundGateway extends Gateway {
             GatewayReplies.arrive(message);
         }
         Router router = connection().loop().router();
-        router.publish(message, receivers, source);
+        if (Tracing.isAskedFor(message, receivers)) {
+            router.tracing().publish(message, receivers, source, connection().traced(ConnectionKind.GATEWAY, peer));
+        } else {
+            router.publish(message, receivers, source);
+        }
     }
 
     private @Nullable RouteCache receiversOf(PeerMessage received) {

@@ -7,6 +7,8 @@ import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerSubscription;
 import dev.natsbroker.broker.cluster.UnknownAccounts;
 import dev.natsbroker.broker.config.ServerLogin;
+import dev.natsbroker.broker.message.ConnectionKind;
+import dev.natsbroker.broker.message.TracedConnection;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.PeerInterest;
 import dev.natsbroker.broker.subject.Subjects;
@@ -188,6 +190,10 @@ final class OutboundGateway extends Gateway {
     /** Whether the other server understands messages with headers. */
     boolean takesHeaders() {
         return takesHeaders;
+    }
+
+    TracedConnection traced() {
+        return connection().traced(ConnectionKind.GATEWAY, peer);
     }
 
     /** How many other clusters are nearer. */

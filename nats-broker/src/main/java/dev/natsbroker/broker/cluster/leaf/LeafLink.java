@@ -3,6 +3,7 @@ package dev.natsbroker.broker.cluster.leaf;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.InterestKey;
 import dev.natsbroker.broker.account.InterestListener;
+import dev.natsbroker.broker.account.ShadowLink;
 import dev.natsbroker.broker.cluster.Announcer;
 import dev.natsbroker.broker.cluster.PeerMessages;
 import dev.natsbroker.broker.cluster.RemoteInterest;
@@ -13,13 +14,17 @@ import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
+import dev.natsbroker.broker.message.Obstacle;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.message.TracedConnection;
 import dev.natsbroker.broker.protocol.PeerInterest;
 import dev.natsbroker.broker.protocol.PeerMessage;
 import dev.natsbroker.broker.routing.RouteCache;
 import dev.natsbroker.broker.routing.Router;
+import dev.natsbroker.broker.routing.Tracing;
 import dev.natsbroker.broker.subject.MappingTable;
+import dev.natsbroker.broker.trace.Trace;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +106,36 @@ final class LeafLink implements LinkSink, Announcer.Writer {
     }
 
     @Override
+    public boolean takesImportsFrom(MessageSource from) {
+        if (!peer.isHub()) {
+            return true;
+        }
+        // What a hub shares between two of its accounts is its own matter.
+        boolean isOfSameHub = from.isHub()
+                && from.skipped() instanceof LeafLink other
+                && other.peer.cluster().equals(peer.cluster());
+        return from.kind() != ConnectionKind.ROUTE && from.kind() != ConnectionKind.GATEWAY && !isOfSameHub;
+    }
+
+    @Override
+    public TracedConnection traced() {
+        return new TracedConnection(
+                ConnectionKind.LEAF,
+                node.connection().id(),
+                peer.name(),
+                peer.info().takesTraces());
+    }
+
+    @Override
+    public @Nullable Obstacle obstacleTo(Message message) {
+        if (!peer.rules().maySend(message.subjectBuffer(), message.subjectOffset(), message.subjectLength())) {
+            return peer.isHub() ? Obstacle.PUBLISH_DENIED : Obstacle.SUBSCRIPTION_DENIES;
+        }
+        // The headers of a trace make a message longer, and one that is too long would end the connection.
+        return message.bodyLength() > node.maxPayload() ? Obstacle.TOO_LARGE : null;
+    }
+
+    @Override
     public boolean forward(Message message, MessageSource from, QueueNames queues, DeliveryBatch batch) {
         if (node.isClosing()
                 || !peer.rules().maySend(message.subjectBuffer(), message.subjectOffset(), message.subjectLength())) {
@@ -128,10 +163,33 @@ final class LeafLink implements LinkSink, Announcer.Writer {
 
     void receive(PeerMessage received, Router router) {
         Message message = received.message();
+        Trace trace =
+                Tracing.isAskedFor(message, receivers) ? router.tracing().begin(message, receivers, traced()) : null;
+        if (trace == null) {
+            publish(message, router, null);
+        } else if (mayHaveReports(trace)) {
+            publish(message, router, trace);
+            trace.end();
+        } else if (!trace.isOnly()) {
+            publish(router.tracing().disabled(message), router, null);
+        }
+    }
+
+    /** A trace must not publish for a leaf node what it may not publish itself. */
+    private boolean mayHaveReports(Trace trace) {
+        byte[] subject = trace.destination();
+        return peer.isHub() || trace.isOfAccount() || LeafNode.mayReceive(peer, subject, 0, subject.length);
+    }
+
+    private void publish(Message message, Router router, @Nullable Trace trace) {
         byte[] subject = message.subjectBuffer();
-        if (Router.map(message, receivers)) {
-            boolean isMapped = message.subjectBuffer() != subject;
-            router.publish(message, receivers, isMapped ? mappedSource : source);
+        boolean goesOn = Router.map(message, receivers);
+        boolean isMapped = message.subjectBuffer() != subject;
+        if (isMapped && trace != null) {
+            trace.mapped(message);
+        }
+        if (goesOn) {
+            router.publish(message, receivers, isMapped ? mappedSource : source, trace);
         }
     }
 
@@ -166,6 +224,10 @@ final class LeafLink implements LinkSink, Announcer.Writer {
     private boolean counts(Subscription subscription) {
         if (subscription.sink() == this || subscription.sink().isObserver()) {
             return false;
+        }
+        if (subscription.sink() instanceof ShadowLink shadow) {
+            boolean isHidden = !peer.isHub() && peer.isIsolated() && shadow.isAnnounced();
+            return !isHidden && shadow.takesFrom(source, false);
         }
         boolean isOfServer = subscription.sink() instanceof LinkSink;
         if (peer.isHub()) {

@@ -155,7 +155,7 @@ abstract class LeafNode implements PeerSession {
         byte[] buffer = message.subjectBuffer();
         int offset = message.subjectOffset();
         int length = message.subjectLength();
-        if (established.peer().rules().mayReceive(buffer, offset, length) || isReply(buffer, offset, length)) {
+        if (mayReceive(established.peer(), buffer, offset, length)) {
             established.receive(received, connection.loop().router());
         } else if (!established.peer().isHub() && buffer[offset] != '$') {
             connection.fail(
@@ -163,6 +163,11 @@ abstract class LeafNode implements PeerSession {
                             + Subjects.quote(new String(buffer, offset, length, StandardCharsets.UTF_8)),
                     CloseReason.PROTOCOL_VIOLATION);
         }
+    }
+
+    /** Whether {@code peer} may publish to the subject here. */
+    static boolean mayReceive(LeafPeer peer, byte[] buffer, int offset, int length) {
+        return peer.rules().mayReceive(buffer, offset, length) || isReply(buffer, offset, length);
     }
 
     /** Replies to services of other accounts, and acknowledgements, go their way whatever the rules say. */

@@ -15,9 +15,11 @@ import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.QueueNames;
+import dev.natsbroker.broker.message.TracedConnection;
 import dev.natsbroker.broker.protocol.PeerMessage;
 import dev.natsbroker.broker.routing.RouteCache;
 import dev.natsbroker.broker.routing.Router;
+import dev.natsbroker.broker.routing.Tracing;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +73,11 @@ final class RouteAccount implements LinkSink, Announcer.Writer {
     @Override
     public ConnectionKind kind() {
         return ConnectionKind.ROUTE;
+    }
+
+    @Override
+    public TracedConnection traced() {
+        return route.connection().traced(ConnectionKind.ROUTE, route.peer());
     }
 
     /** All servers of a cluster are connected, so that a message goes over one route at most, unless a queue member has left meanwhile. */
@@ -143,7 +150,11 @@ final class RouteAccount implements LinkSink, Announcer.Writer {
         if (GatewayReplies.isReply(shown)) {
             GatewayReplies.arrive(shown);
         }
-        router.publish(shown, receivers, source);
+        if (Tracing.isAskedFor(shown, receivers)) {
+            router.tracing().publish(shown, receivers, source, traced());
+        } else {
+            router.publish(shown, receivers, source);
+        }
     }
 
     // ---- who listens here ----

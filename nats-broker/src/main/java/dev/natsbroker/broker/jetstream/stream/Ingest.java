@@ -14,8 +14,10 @@ import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.MessageTtl;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.StreamOutcome;
 import dev.natsbroker.broker.subject.SubjectTransform;
 import dev.natsbroker.broker.subject.Subjects;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -100,6 +102,21 @@ public final class Ingest implements Intake {
             stream.lane().log().error("JetStream: stream '" + name + "' takes no more messages: " + cause.getMessage());
         }
         refuse(message, stream.storeFailure());
+    }
+
+    /** What the checks say of a client's message, for its trace. */
+    StreamOutcome foresee(Message message) {
+        incoming.take(message);
+        transform(incoming);
+        PublishChecks.Verdict verdict = checks.check(incoming);
+        String error = switch (verdict) {
+            case REFUSE -> checks.error().description();
+            case DUPLICATE -> "msgid is duplicate";
+            case STORE, SKIP -> null;
+        };
+        NewMessage target = incoming.message();
+        String subject = new String(target.subject, target.subjectOffset, target.subjectLength, StandardCharsets.UTF_8);
+        return new StreamOutcome(stream.config().name(), subject, verdict == PublishChecks.Verdict.SKIP, error);
     }
 
     /** Refuses a client's message because too much is waiting. */

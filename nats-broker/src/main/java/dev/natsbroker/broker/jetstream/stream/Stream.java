@@ -23,6 +23,7 @@ import dev.natsbroker.broker.jetstream.stream.read.DirectGet;
 import dev.natsbroker.broker.jetstream.stream.schedule.ScheduledMessages;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.StreamOutcome;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -347,6 +348,11 @@ public final class Stream implements StreamContext, LaneReceiver {
     @Override
     public void refused(Message message) {
         ingest.tooMany(message);
+    }
+
+    @Override
+    public @Nullable StreamOutcome foresee(Message message) {
+        return phase == Phase.ACTIVE ? ingest.foresee(message) : null;
     }
 
     /** Puts another configuration in force, one that may follow the present one, and everything that it says. */

@@ -1,0 +1,43 @@
+package dev.natsbroker.broker.account;
+
+import dev.natsbroker.broker.message.ConnectionKind;
+import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.message.LinkSink;
+import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.MessageSource;
+import dev.natsbroker.broker.message.QueueNames;
+
+/**
+ * Sends messages of another account over a leaf node connection, under the subject that they have in the connection's account. Those of one
+ * connection and import are equal, so that the other server gets a message once. Thread-safe.
+ */
+public record ShadowLink(LinkSink link, StreamImport imported) implements LinkSink {
+    @Override
+    public ConnectionKind kind() {
+        return link.kind();
+    }
+
+    @Override
+    public boolean isAnnounced() {
+        return link.isAnnounced();
+    }
+
+    @Override
+    public boolean takesFrom(MessageSource source, boolean directed) {
+        return link.takesImportsFrom(source);
+    }
+
+    @Override
+    public boolean forward(Message message, MessageSource source, QueueNames queues, DeliveryBatch batch) {
+        byte[] subject = message.subjectBuffer();
+        int offset = message.subjectOffset();
+        int length = message.subjectLength();
+        byte[] there = batch.subjectSpace(imported.subjects().roomFor(length));
+        message.reroute(there, 0, imported.subjects().map(subject, offset, length, there));
+        try {
+            return link.forward(message, source, queues, batch);
+        } finally {
+            message.reroute(subject, offset, length); // for the next receiver
+        }
+    }
+}

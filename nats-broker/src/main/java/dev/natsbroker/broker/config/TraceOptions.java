@@ -1,0 +1,31 @@
+package dev.natsbroker.broker.config;
+
+import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.subject.Subjects;
+
+/**
+ * Traces the messages of an account whose {@code traceparent} header says that they are sampled.
+ *
+ * @param destination the subject in the account that gets the reports
+ * @param samplingPercent the share of these messages that is traced
+ */
+public record TraceOptions(String destination, int samplingPercent) {
+    /** The share that stands for all messages. */
+    public static final int ALL = 100;
+
+    /** @throws IllegalArgumentException if the subject has wildcards, or the share is not within 1 and 100 */
+    public TraceOptions {
+        if (!isDestination(destination)) {
+            throw new IllegalArgumentException("trace destination " + GoFormat.quote(destination)
+                    + " is not valid; give a subject without wildcards");
+        }
+        if (samplingPercent < 1 || samplingPercent > ALL) {
+            throw new IllegalArgumentException(
+                    "trace sampling is " + samplingPercent + "; give a percentage from 1 to 100");
+        }
+    }
+
+    static boolean isDestination(String subject) {
+        return Subjects.isValid(subject) && Subjects.isLiteral(subject);
+    }
+}

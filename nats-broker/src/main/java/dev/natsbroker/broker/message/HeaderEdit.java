@@ -1,0 +1,66 @@
+package dev.natsbroker.broker.message;
+
+import dev.natsbroker.broker.subject.Subjects;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/** Copies messages with one header set: all lines of its name are left out, and a new one is the last. Allocates nothing. */
+public final class HeaderEdit {
+    private static final byte[] VERSION = "NATS/1.0\r\n".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] LINE_END = {'\r', '\n'};
+
+    private final byte[] name;
+    private final byte[] lastLines;
+
+    /** @param name without the colon */
+    public HeaderEdit(String name, String value) {
+        this.name = (name + ':').getBytes(StandardCharsets.UTF_8);
+        this.lastLines = (name + ": " + value + "\r\n\r\n").getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** The whole of {@code message} with the header, in the bytes of {@code target}. */
+    public Message copy(Message message, OutboundMessage target) {
+        target.to(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
+        if (message.isShownAsAnother()) {
+            target.shownAs(message.shownBuffer(), message.shownOffset(), message.shownLength());
+        }
+        return copyBody(message, target.reply(message.buffer(), message.replyOffset(), message.replyLength()));
+    }
+
+    /** The same where {@code target} has its subjects already. */
+    public Message copyBody(Message message, OutboundMessage target) {
+        int kept = keptLines(message, null);
+        int payload = message.bodyLength() - message.headersLength();
+        target.openBody((kept == 0 ? VERSION.length : kept) + lastLines.length, payload);
+        if (kept == 0) {
+            target.put(VERSION);
+        } else {
+            keptLines(message, target);
+        }
+        target.put(lastLines)
+                .put(message.buffer(), message.bodyOffset() + message.headersLength(), payload)
+                .close();
+        target.view().origin(message.origin());
+        return target.view();
+    }
+
+    /** Returns the length of the lines that stay, and appends them to {@code target} if there is one. */
+    private int keptLines(Message message, @Nullable OutboundMessage target) {
+        byte[] bytes = message.buffer();
+        int end = message.bodyOffset() + message.headersLength();
+        int kept = 0;
+        int line = message.bodyOffset();
+        while (line < end) {
+            int length = HeaderLines.lineEnd(bytes, line, end) - line;
+            boolean isReplaced = length >= name.length && Subjects.equal(name, 0, bytes, line, name.length);
+            if (length > 0 && !isReplaced) {
+                kept += length + LINE_END.length;
+                if (target != null) {
+                    target.put(bytes, line, length).put(LINE_END);
+                }
+            }
+            line += length + LINE_END.length;
+        }
+        return kept;
+    }
+}

@@ -1,0 +1,161 @@
+package dev.natsbroker.broker.routing;
+
+import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.message.Message;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests that one account has not answered yet, by random numbers. Thread-safe.
+ *
+ * <p>A request that waits for one response has an even number and a slot that is used again, so it makes no garbage. A slot belongs to the
+ * thread that has set its number to {@link #TAKEN}. All others, and those that find no slot, have an odd number and an entry in a map.
+ */
+final class OpenRequests {
+    /** In place of a number: a thread fills or reads the request. */
+    static final long TAKEN = -2;
+
+    /** In place of a number: there is no request. */
+    static final long NONE = -1;
+
+    /** A number has one slot in each of these ranges. The first that is free is used, so a quiet service fills few. */
+    private static final int[] RANGES = {16, 128, 1024};
+
+    private static final int DRAWS = 4;
+
+    /** More than one, so that looking keeps up with adding. */
+    private static final int LOOKS_FOR_OVERDUE = 3;
+
+    private final long numbers;
+    private final AtomicReferenceArray<@Nullable OpenRequest> slots =
+            new AtomicReferenceArray<>(Arrays.stream(RANGES).sum());
+    private final Map<Long, OpenRequest> others = new ConcurrentHashMap<>();
+
+    /** The entries of the map that no timer looks after take turns here to be looked at. */
+    private final Queue<OpenRequest> turns = new ConcurrentLinkedQueue<>();
+
+    /** @param numbers how many numbers there are; even */
+    OpenRequests(long numbers) {
+        this.numbers = numbers;
+    }
+
+    /** Notes a request that waits for one response; returns its number, or {@link #NONE} if the slots are crowded. */
+    long addToSlot(Message request, Account requester, ServiceResponses.Terms terms, long now, RandomGenerator random) {
+        forgetOverdue(now);
+        for (int draw = 0; draw < DRAWS; draw++) {
+            long number = random.nextLong(numbers) & ~1L;
+            OpenRequest slot = takeFreeSlot(number, requester, terms, now);
+            if (slot != null) {
+                slot.requester = requester;
+                slot.terms = terms;
+                slot.replyTo(request.buffer(), request.replyOffset(), request.replyLength(), now);
+                slot.number.set(number);
+                // After it is set: of two threads that draw the same number, at least one sees the other.
+                if (slotWith(number, slot) == null) {
+                    return number;
+                }
+                slot.number.compareAndSet(number, NONE);
+            }
+        }
+        return NONE;
+    }
+
+    private @Nullable OpenRequest takeFreeSlot(long number, Account requester, ServiceResponses.Terms terms, long now) {
+        int first = 0;
+        for (int size : RANGES) {
+            int index = first + place(number, size);
+            OpenRequest slot = slots.get(index);
+            if (slot == null) {
+                OpenRequest made = new OpenRequest(requester, terms);
+                return slots.compareAndSet(index, null, made) ? made : null;
+            }
+            long present = slot.number.get();
+            if ((present == NONE || (present != TAKEN && slot.isOverdue(now)))
+                    && slot.number.compareAndSet(present, TAKEN)) {
+                return slot;
+            }
+            first += size;
+        }
+        return null;
+    }
+
+    private @Nullable OpenRequest slotWith(long number, @Nullable OpenRequest except) {
+        int first = 0;
+        for (int size : RANGES) {
+            OpenRequest slot = slots.get(first + place(number, size));
+            if (slot != null && slot != except && slot.number.get() == number) {
+                return slot;
+            }
+            first += size;
+        }
+        return null;
+    }
+
+    private static int place(long number, int size) {
+        return (int) (number >>> 1) & (size - 1);
+    }
+
+    /** Notes any request, and returns its number. */
+    long add(OpenRequest request, RandomGenerator random) {
+        forgetOverdue(request.lastNanos);
+        long number;
+        do {
+            number = random.nextLong(numbers) | 1;
+            request.number.set(number);
+        } while (others.putIfAbsent(number, request) != null);
+        if (request.measurement == null) {
+            turns.add(request);
+        }
+        return number;
+    }
+
+    private void forgetOverdue(long now) {
+        for (int i = 0; i < LOOKS_FOR_OVERDUE; i++) {
+            OpenRequest next = turns.poll();
+            if (next == null) {
+                return;
+            }
+            Long number = next.number.get();
+            if (next.isOverdue(now)) {
+                others.remove(number, next);
+            } else if (others.get(number) == next) {
+                turns.add(next);
+            }
+        }
+    }
+
+    /** The request with this number, or null. It may be read until {@link #release}, which has to follow. */
+    @Nullable
+    OpenRequest take(long number) {
+        if (!isOfSlot(number)) {
+            return others.get(number);
+        }
+        OpenRequest slot = slotWith(number, null);
+        return slot != null && slot.number.compareAndSet(number, TAKEN) ? slot : null;
+    }
+
+    /** Ends what {@link #take} has begun, and the request if {@code isOver}; returns false if another thread has ended it first. */
+    boolean release(long number, OpenRequest request, boolean isOver) {
+        if (!isOfSlot(number)) {
+            return !isOver || others.remove(number, request);
+        }
+        request.number.setRelease(isOver ? NONE : number);
+        return true;
+    }
+
+    /** Ends a request; returns whether it was open. */
+    boolean remove(long number) {
+        OpenRequest request = take(number);
+        return request != null && release(number, request, true);
+    }
+
+    private static boolean isOfSlot(long number) {
+        return (number & 1) == 0;
+    }
+}

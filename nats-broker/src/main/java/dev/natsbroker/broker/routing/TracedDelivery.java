@@ -1,0 +1,149 @@
+package dev.natsbroker.broker.routing;
+
+import dev.natsbroker.broker.account.ShadowLink;
+import dev.natsbroker.broker.account.ShadowSink;
+import dev.natsbroker.broker.account.StreamImport;
+import dev.natsbroker.broker.message.ConnectionKind;
+import dev.natsbroker.broker.message.DeferredSink;
+import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.message.HeaderEdit;
+import dev.natsbroker.broker.message.LinkSink;
+import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.MessageSink;
+import dev.natsbroker.broker.message.MessageSource;
+import dev.natsbroker.broker.message.Obstacle;
+import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.message.QueueNames;
+import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.message.TracedConnection;
+import dev.natsbroker.broker.trace.Trace;
+import dev.natsbroker.broker.trace.TraceHeaders;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives a traced message to the receivers that {@link WideDelivery} has chosen, or only finds out whether they would take it, and tells the
+ * trace. Owned by the thread of {@code batch}.
+ *
+ * @param account the account that the message is in now
+ */
+record TracedDelivery(Trace trace, String account, MessageSource source, DeliveryBatch batch) {
+    /** The publisher listens itself, but does not want its own messages. */
+    void skipped(Subscription subscription) {
+        TracedConnection client =
+                subscription.isOfReceiver() ? subscription.sink().traced() : null;
+        if (client != null) {
+            trace.delivered(client, account, subscription, Obstacle.NO_ECHO);
+        }
+    }
+
+    /** Returns whether the receiver takes the message, or would. */
+    boolean offer(Message message, Subscription subscription) {
+        if (!(subscription.sink() instanceof ShadowSink shadow)) {
+            return offer(message, subscription, subscription, account);
+        }
+        StreamImport imported = shadow.imported();
+        Message there = export(message, imported);
+        Subscription receiver = shadow.receiver();
+        if (imported.allowsTrace()) {
+            return offer(there, receiver, subscription, imported.importer());
+        }
+        return !trace.isOnly()
+                && receiver.sink().deliver(shadow.isInternal() ? disabled(there) : there, receiver, batch);
+    }
+
+    private boolean offer(Message message, Subscription receiver, Subscription shown, String owner) {
+        MessageSink sink = receiver.sink();
+        if (sink instanceof DeferredSink deferred && !receiver.isClosed()) {
+            // What is stored must not be traced again with each delivery.
+            deferred.deliverTraced(disabled(message), batch, trace.isOnly(), trace.awaitStream());
+            return true;
+        }
+        TracedConnection client = sink.traced();
+        if (client == null) {
+            return !trace.isOnly() && sink.deliver(message, receiver, batch);
+        }
+        Obstacle obstacle = deliver(message, receiver);
+        trace.delivered(client, owner, shown, obstacle);
+        return obstacle == null;
+    }
+
+    private @Nullable Obstacle deliver(Message message, Subscription receiver) {
+        long max = receiver.deliveredMax();
+        if (receiver.isClosed() || (max > 0 && receiver.delivered() >= max)) {
+            return Obstacle.SUBSCRIPTION_CLOSED;
+        }
+        if (receiver.sink().denies(message, receiver)) {
+            return Obstacle.SUBSCRIPTION_DENIES;
+        }
+        return trace.isOnly() || receiver.sink().deliver(message, receiver, batch) ? null : Obstacle.CONNECTION_CLOSED;
+    }
+
+    /** Returns whether the other server takes the message. */
+    boolean forward(Message message, LinkSink link, QueueNames queues) {
+        if (link instanceof ShadowLink shadow) {
+            return forwardImported(message, shadow, queues);
+        }
+        TracedConnection server = Objects.requireNonNull(link.traced());
+        String hop = trace.nextHop();
+        Message onward = withHop(message, hop);
+        Obstacle obstacle =
+                trace.isOnly() && !server.takesTraces() ? Obstacle.WOULD_BE_DELIVERED : link.obstacleTo(onward);
+        if (obstacle == null && !link.forward(onward, source, queues, batch)) {
+            obstacle = Obstacle.CONNECTION_CLOSED;
+        }
+        trace.forwarded(
+                server,
+                server.kind() == ConnectionKind.LEAF ? account : "",
+                hop,
+                obstacle == null && !server.takesTraces() ? Obstacle.TRACE_ENDS : obstacle);
+        return obstacle == null;
+    }
+
+    /** The trace ends here: the leaf node would report in the account that imports, to a subject that a stranger has chosen. */
+    private boolean forwardImported(Message message, ShadowLink shadow, QueueNames queues) {
+        StreamImport imported = shadow.imported();
+        LinkSink link = shadow.link();
+        Message there = disabled(export(message, imported));
+        Obstacle obstacle = link.obstacleTo(there);
+        if (obstacle == null && !trace.isOnly() && !link.forward(there, source, queues, batch)) {
+            obstacle = Obstacle.CONNECTION_CLOSED;
+        }
+        if (imported.allowsTrace()) {
+            trace.forwarded(Objects.requireNonNull(link.traced()), imported.importer(), "", obstacle);
+        }
+        return obstacle == null;
+    }
+
+    /** A view of the same bytes, under the subject in the account that imports. */
+    private Message export(Message message, StreamImport imported) {
+        byte[] subject =
+                imported.subjects().map(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
+        trace.exported(imported.importer(), subject);
+        Message there = new Message();
+        there.point(message.buffer(), 0, 0, message.replyOffset(), message.replyLength());
+        there.subject(subject, 0, subject.length);
+        if (message.isShownAsAnother()) {
+            there.shownAs(message.shownBuffer(), message.shownOffset(), message.shownLength());
+        }
+        there.body(message.bodyOffset(), message.headersLength(), message.bodyLength());
+        there.tail(message.tailBuffer(), message.tailOffset(), message.tailLength());
+        there.origin(message.origin());
+        return there;
+    }
+
+    private Message withHop(Message message, String hop) {
+        // A route shows the hidden part of the reply subject again, so the copy needs it.
+        int hidden = source.hidesReply() ? MessageSource.HIDDEN_REPLY_LENGTH : 0;
+        message.moveReply(-hidden);
+        Message copy = new HeaderEdit(TraceHeaders.HOP, hop).copy(message, new OutboundMessage());
+        message.moveReply(hidden);
+        copy.moveReply(hidden);
+        return copy;
+    }
+
+    /** A copy of {@code message} that no server traces. */
+    static Message disabled(Message message) {
+        return TraceHeaders.DISABLE.copy(message, new OutboundMessage());
+    }
+}

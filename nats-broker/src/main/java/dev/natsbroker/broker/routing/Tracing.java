@@ -1,0 +1,72 @@
+package dev.natsbroker.broker.routing;
+
+import dev.natsbroker.broker.config.TraceOptions;
+import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.MessageSource;
+import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.message.TracedConnection;
+import dev.natsbroker.broker.trace.Trace;
+import dev.natsbroker.broker.trace.TraceHeaders;
+import dev.natsbroker.broker.trace.TraceReports;
+import java.nio.charset.StandardCharsets;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Begins the traces of the messages that come in on one event loop, which owns it. */
+public final class Tracing {
+    private final Router router;
+    private final RandomGenerator random;
+    private final OutboundMessage disabled = new OutboundMessage();
+    private volatile @Nullable TraceReports reports;
+
+    Tracing(Router router, RandomGenerator random) {
+        this.router = router;
+        this.random = random;
+    }
+
+    /** Sets who publishes the reports, before connections are accepted. Any thread. */
+    public void reportTo(TraceReports publisher) {
+        reports = publisher;
+    }
+
+    /** Whether a message that enters the account of {@code routes} asks for a trace. */
+    public static boolean isAskedFor(Message message, RouteCache routes) {
+        return message.headersLength() > 0
+                && TraceHeaders.askForTrace(message, routes.account().tracing() != null);
+    }
+
+    /** Whether a client's message that asks for a trace gets one: the account may want a share of them only. */
+    public boolean isSampled(Message message, RouteCache routes) {
+        TraceOptions options = routes.account().tracing();
+        return options == null
+                || TraceHeaders.askForTrace(message, false)
+                || random.nextInt(TraceOptions.ALL) < options.samplingPercent();
+    }
+
+    /** A copy of {@code message} that no server traces; valid until the next call. */
+    public Message disabled(Message message) {
+        return TraceHeaders.DISABLE.copy(message, disabled);
+    }
+
+    /** The trace of a message that asks for one; null if a reload has just taken its destination away. */
+    public @Nullable Trace begin(Message message, RouteCache routes, TracedConnection from) {
+        byte[] destination = TraceHeaders.destination(message);
+        TraceOptions options = routes.account().tracing();
+        if (destination == null && options != null) {
+            destination = options.destination().getBytes(StandardCharsets.UTF_8);
+        }
+        TraceReports publisher = reports;
+        return destination == null || publisher == null
+                ? null
+                : new Trace(message, from, routes.account(), destination, publisher);
+    }
+
+    /** Traces and publishes what comes by a route or gateway: the server that it was published at has checked and mapped it. */
+    public void publish(Message message, RouteCache routes, MessageSource source, TracedConnection from) {
+        Trace trace = begin(message, routes, from);
+        router.publish(message, routes, source, trace);
+        if (trace != null) {
+            trace.end();
+        }
+    }
+}

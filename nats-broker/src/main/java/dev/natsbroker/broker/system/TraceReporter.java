@@ -1,0 +1,84 @@
+package dev.natsbroker.broker.system;
+
+import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.message.Publisher;
+import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.subject.Subjects;
+import dev.natsbroker.broker.trace.Trace;
+import dev.natsbroker.broker.trace.TraceHeaders;
+import dev.natsbroker.broker.trace.TraceReports;
+import java.time.Instant;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Writes the reports on traced messages, away from the event loops, and publishes them. Thread-safe. */
+final class TraceReporter implements TraceReports {
+    /** Clients can ask for traces faster than reports are written. */
+    private static final long WAITING_BYTES_MAX = 32L << 20;
+
+    private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final BrokerView view;
+    private final ServerIdentity server;
+    private final SystemServices.Ways ways;
+    private final ServerLog log;
+    private final AtomicLong waitingBytes = new AtomicLong();
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+
+    TraceReporter(BrokerView view, ServerIdentity server, SystemServices.Ways ways, ServerLog log) {
+        this.view = view;
+        this.server = server;
+        this.ways = ways;
+        this.log = log;
+    }
+
+    @Override
+    public Instant now() {
+        return view.now();
+    }
+
+    @Override
+    public void publish(Trace trace) {
+        if (!TraceHeaders.isUsable(trace.destination())) {
+            return;
+        }
+        if (waitingBytes.get() > WAITING_BYTES_MAX) {
+            dropped(trace, "more than " + WAITING_BYTES_MAX + " bytes of reports are waiting; trace fewer messages");
+            return;
+        }
+        long weight = trace.weight();
+        waitingBytes.addAndGet(weight);
+        ways.lane().execute(() -> {
+            waitingBytes.addAndGet(-weight);
+            send(trace);
+        });
+    }
+
+    private void send(Trace trace) {
+        Publisher publisher = ways.publishers().apply(trace.account());
+        if (!publisher.hasInterest(trace.destination(), 0, trace.destination().length)) {
+            return;
+        }
+        Encoding encoding = Encoding.accepted(trace.acceptedEncoding());
+        OutboundMessage report = new OutboundMessage()
+                .to(trace.destination())
+                .body(encoding.headers(), encoding.encode(trace.report(server)));
+        int size = report.view().bodyLength();
+        int max = view.options().limits().maxPayloadBytes();
+        if (size > max) { // it would end a leaf node connection
+            dropped(trace, "it has " + size + " bytes and max_payload is " + max + "; send Accept-Encoding: gzip");
+        } else {
+            publisher.publish(report);
+        }
+    }
+
+    private void dropped(Trace trace, String why) {
+        if (!hasWarned.getAndSet(true)) {
+            log.warn("Dropped the report on a traced message of account "
+                    + Subjects.quote(trace.account().name()) + ": " + why);
+            ways.lane().execute(() -> ways.lane().timers().after(QUIET_NANOS, () -> hasWarned.set(false)));
+        }
+    }
+}

@@ -1,0 +1,202 @@
+package dev.natsbroker.broker.trace;
+
+import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.JsonWritable;
+import dev.natsbroker.broker.message.ConnectionKind;
+import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.Obstacle;
+import dev.natsbroker.broker.message.StreamOutcome;
+import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.message.TracedConnection;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What happens to one traced message on this server. Owned by the thread that routes the message; streams add their events from their lanes,
+ * and whoever is last hands it to the reports.
+ *
+ * @see <a href="https://github.com/nats-io/nats-architecture-and-design/blob/main/adr/ADR-41.md">ADR-41</a>
+ */
+public final class Trace {
+    private static final Set<String> YES = Set.of("1", "true", "on");
+
+    /** About what an event takes of the heap. */
+    private static final int EVENT_BYTES = 512;
+
+    private final TraceReports reports;
+    private final Account account;
+    private final byte[] destination;
+    private final boolean isOfAccount;
+    private final Map<String, List<String>> headers;
+    private final int headersLength;
+    private final int size;
+    private final boolean isOnly;
+    private final String hop;
+    private final TraceEvent ingress;
+    private final Queue<TraceEvent> events = new ConcurrentLinkedQueue<>();
+
+    /** The routing, and the streams that have not told their outcome yet. */
+    private final AtomicInteger unfinished = new AtomicInteger(1);
+
+    private int hops;
+
+    /** Begins the trace of a message that {@code from} has published in {@code account}; {@link #end} has to follow. */
+    public Trace(Message message, TracedConnection from, Account account, byte[] destination, TraceReports reports) {
+        this.reports = reports;
+        this.account = account;
+        this.destination = destination;
+        this.isOfAccount = TraceHeaders.destination(message) == null;
+        this.headers = TraceHeaders.all(message);
+        this.headersLength = message.headersLength();
+        this.size = message.bodyLength();
+        this.isOnly = !isOfAccount && YES.contains(header(TraceHeaders.ONLY).toLowerCase(Locale.ROOT));
+        this.hop = from.kind() == ConnectionKind.CLIENT ? "" : header(TraceHeaders.HOP);
+        this.ingress = add("in").of(from).with("acc", account.name()).with("subj", subjectOf(message));
+    }
+
+    /** The account that the message was published in, and that gets the report. */
+    public Account account() {
+        return account;
+    }
+
+    /** The subject of the report; not to be modified. */
+    public byte[] destination() {
+        return destination;
+    }
+
+    /** Whether the account's configuration has named the destination, and not the publisher. */
+    public boolean isOfAccount() {
+        return isOfAccount;
+    }
+
+    /** Whether the message is only traced, and delivered to nobody. */
+    public boolean isOnly() {
+        return isOnly;
+    }
+
+    /** The compressions that the publisher accepts for the report; empty for none. */
+    public String acceptedEncoding() {
+        return isOfAccount ? "" : header("Accept-Encoding");
+    }
+
+    private String header(String name) {
+        return headers.getOrDefault(name, List.of("")).get(0);
+    }
+
+    /** The message was not let in. */
+    public void refused(String error) {
+        ingress.with("error", error);
+    }
+
+    /** A mapping has given {@code message} the subject that it has now. */
+    public void mapped(Message message) {
+        add("sm").with("to", subjectOf(message));
+    }
+
+    /** The message goes to an account that imports it as a stream. */
+    public void exported(String importer, byte[] subject) {
+        add("se").with("acc", importer).with("to", text(subject));
+    }
+
+    /** A request goes to the account of its service, or a response to that of its requester. */
+    public void imported(String other, Message message, byte[] subject) {
+        add("si").with("acc", other).with("from", subjectOf(message)).with("to", text(subject));
+    }
+
+    /** The message leaves for a client of the account {@code owner}, unless there is an obstacle. */
+    public void delivered(TracedConnection to, String owner, Subscription subscription, @Nullable Obstacle obstacle) {
+        byte[] queue = subscription.queue();
+        egress(to, owner, "")
+                .with("sub", text(subscription.subject()))
+                .withIfGiven("queue", queue == null ? null : text(queue))
+                .withIfGiven("error", obstacle == null ? null : obstacle.text());
+    }
+
+    /** Names the way to one more server: the way to this one, and a number. */
+    public String nextHop() {
+        hops++;
+        return hop.isEmpty() ? Integer.toString(hops) : hop + '.' + hops;
+    }
+
+    /** The message leaves for a server, unless there is an obstacle; {@code way} is empty if the trace ends here. */
+    public void forwarded(TracedConnection to, String owner, String way, @Nullable Obstacle obstacle) {
+        egress(to, owner, way).withIfGiven("error", obstacle == null ? null : obstacle.text());
+    }
+
+    private TraceEvent egress(TracedConnection to, String owner, String way) {
+        return add("eg").of(to).withIfGiven("hop", way).withIfGiven("acc", owner.equals(account.name()) ? null : owner);
+    }
+
+    /** Holds the report back until the result is called, once, by any thread. */
+    public Consumer<@Nullable StreamOutcome> awaitStream() {
+        unfinished.incrementAndGet();
+        return this::stored;
+    }
+
+    private void stored(@Nullable StreamOutcome outcome) {
+        if (outcome != null) {
+            TraceEvent event = add("js")
+                    .with("stream", outcome.stream())
+                    .withIfGiven("subject", outcome.error() == null ? outcome.subject() : null)
+                    .withIfGiven("error", outcome.error());
+            if (outcome.isUnwanted()) {
+                event.with("nointerest", true);
+            }
+        }
+        end();
+    }
+
+    /** The message is routed. */
+    public void end() {
+        if (unfinished.decrementAndGet() == 0) {
+            reports.publish(this);
+        }
+    }
+
+    private TraceEvent add(String type) {
+        TraceEvent event = new TraceEvent(type, reports.now());
+        events.add(event);
+        return event;
+    }
+
+    /** About how many bytes of the heap it holds. */
+    public long weight() {
+        long lines = headers.values().stream().mapToLong(List::size).sum();
+        return headersLength + (lines + events.size()) * EVENT_BYTES;
+    }
+
+    /** The report, as JSON. */
+    public byte[] report(JsonWritable server) {
+        return GoJson.compact((JsonWritable) json -> {
+            json.writeStartObject();
+            json.writePOJOProperty("server", server);
+            json.writeObjectPropertyStart("request");
+            json.writePOJOProperty("header", headers);
+            json.writeNumberProperty("msgsize", size);
+            json.writeEndObject();
+            if (hops > 0) {
+                json.writeNumberProperty("hops", hops);
+            }
+            json.writePOJOProperty("events", events);
+            json.writeEndObject();
+        });
+    }
+
+    private static String subjectOf(Message message) {
+        return new String(
+                message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), StandardCharsets.UTF_8);
+    }
+
+    private static String text(byte[] bytes) {
+        return new String(bytes, StandardCharsets.UTF_8);
+    }
+}
