@@ -264,6 +264,7 @@ public record NatsBrokerProperties(
      * @param jetstream JetStream of the account. None by default.
      * @param exports What the account offers to others.
      * @param imports What the account uses of others.
+     * @param msgTrace Tracing of messages with a sampled traceparent header. None by default.
      */
     public record Account(
             @DefaultValue List<User> users,
@@ -272,7 +273,8 @@ public record NatsBrokerProperties(
             @DefaultValue List<Mapping> mappings,
             @Nullable AccountJetStream jetstream,
             @NestedConfigurationProperty @DefaultValue List<SharingProperties.Export> exports,
-            @NestedConfigurationProperty @DefaultValue List<SharingProperties.Import> imports) {}
+            @NestedConfigurationProperty @DefaultValue List<SharingProperties.Import> imports,
+            @NestedConfigurationProperty @Nullable MessageTraceProperties msgTrace) {}
 
     /**
      * What the connections of an account may use.

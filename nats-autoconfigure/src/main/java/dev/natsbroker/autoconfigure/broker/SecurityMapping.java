@@ -7,6 +7,7 @@ import dev.natsbroker.broker.config.MappingOptions;
 import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.config.ResponseOptions;
 import dev.natsbroker.broker.config.SubjectRules;
+import dev.natsbroker.broker.config.TraceOptions;
 import dev.natsbroker.broker.config.UserOptions;
 import dev.natsbroker.broker.config.WeightedDestination;
 import java.util.LinkedHashMap;
@@ -46,7 +47,16 @@ final class SecurityMapping {
                 permissions(account.defaultPermissions()),
                 JetStreamMapping.account(path + ".jetstream", account.jetstream()),
                 SharingMapping.exports(path + ".exports", account.exports()),
-                SharingMapping.imports(path + ".imports", account.imports()));
+                SharingMapping.imports(path + ".imports", account.imports()),
+                tracing(path + ".msg-trace", account.msgTrace()));
+    }
+
+    private static @Nullable TraceOptions tracing(String path, @Nullable MessageTraceProperties trace) {
+        try {
+            return trace == null ? null : new TraceOptions(trace.dest(), trace.sampling());
+        } catch (IllegalArgumentException e) {
+            throw problem(path, String.valueOf(e.getMessage()));
+        }
     }
 
     private static AccountLimits limits(String path, NatsBrokerProperties.AccountLimits limits) {

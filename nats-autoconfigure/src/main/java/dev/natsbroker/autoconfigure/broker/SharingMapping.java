@@ -21,7 +21,7 @@ final class SharingMapping {
                         export.responseType(),
                         export.responseThreshold(),
                         latency(export.latency()),
-                        false))
+                        export.allowTrace()))
                 .toList();
     }
 
@@ -38,7 +38,7 @@ final class SharingMapping {
                         imported.to(),
                         imported.prefix(),
                         imported.share(),
-                        false))
+                        imported.allowTrace()))
                 .toList();
     }
 

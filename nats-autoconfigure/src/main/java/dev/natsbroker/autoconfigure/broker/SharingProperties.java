@@ -20,6 +20,7 @@ public final class SharingProperties {
      * @param responseType Number of responses that a request gets.
      * @param responseThreshold Maximum time for a response, or between two of them.
      * @param latency Measurement of the service. None by default.
+     * @param allowTrace Whether traces of requests to the service go on in this account.
      */
     public record Export(
             @Nullable String stream,
@@ -28,7 +29,8 @@ public final class SharingProperties {
             @DefaultValue("0") int accountTokenPosition,
             @DefaultValue("singleton") ServiceResponse responseType,
             @DefaultValue("2m") Duration responseThreshold,
-            @Nullable Latency latency) {}
+            @Nullable Latency latency,
+            @DefaultValue("false") boolean allowTrace) {}
 
     /**
      * Measurement of a service.
@@ -47,6 +49,7 @@ public final class SharingProperties {
      * @param to Subject here. The same by default.
      * @param prefix Tokens before the subject of a stream.
      * @param share Whether the service learns who asks.
+     * @param allowTrace Whether traces of messages of the stream go on in this account.
      */
     public record Import(
             String account,
@@ -54,5 +57,6 @@ public final class SharingProperties {
             @Nullable String service,
             @Nullable String to,
             @Nullable String prefix,
-            @DefaultValue("false") boolean share) {}
+            @DefaultValue("false") boolean share,
+            @DefaultValue("false") boolean allowTrace) {}
 }

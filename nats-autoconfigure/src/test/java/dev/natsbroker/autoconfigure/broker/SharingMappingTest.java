@@ -3,12 +3,14 @@ package dev.natsbroker.autoconfigure.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.natsbroker.broker.config.AccountOptions;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ExportOptions;
 import dev.natsbroker.broker.config.ImportOptions;
 import dev.natsbroker.broker.config.LatencyOptions;
 import dev.natsbroker.broker.config.ServiceResponse;
 import dev.natsbroker.broker.config.SharedKind;
+import dev.natsbroker.broker.config.TraceOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -72,5 +74,25 @@ class SharingMappingTest {
                 .hasMessageContaining("nats.broker.accounts.A.exports: each entry needs either a stream or a service");
         assertThatThrownBy(() -> bind("A.imports[0].account=B", "A.imports[0].stream=x", "A.imports[0].service=x"))
                 .hasMessageContaining("nats.broker.accounts.A.imports: each entry needs either a stream or a service");
+    }
+
+    @Test
+    void shouldMapTracing() {
+        AccountOptions account = bind(
+                        "A.msg-trace.dest=reports",
+                        "A.msg-trace.sampling=5",
+                        "A.exports[0].service=x",
+                        "A.exports[0].allow-trace=true",
+                        "A.imports[0].account=B",
+                        "A.imports[0].stream=y",
+                        "A.imports[0].allow-trace=true")
+                .accounts()
+                .get("A");
+
+        assertThat(account.tracing()).isEqualTo(new TraceOptions("reports", 5));
+        assertThat(account.exports().get(0).allowTrace()).isTrue();
+        assertThat(account.imports().get(0).allowTrace()).isTrue();
+        assertThatThrownBy(() -> bind("A.msg-trace.sampling=5"))
+                .hasMessageContaining("nats.broker.accounts.A.msg-trace: trace destination");
     }
 }
