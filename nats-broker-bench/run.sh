@@ -3,9 +3,10 @@
 #   nats-broker-bench/run.sh jmh [PATTERN]            JMH benchmarks of decoder, subject index, encoder and stream files
 #   nats-broker-bench/run.sh listeners [ROUNDS]       what Spring listeners cost beside the plain client library
 #   nats-broker-bench/run.sh load PEER [ROUNDS]       our server beside another one, e.g. the path of a nats-server executable
+#   nats-broker-bench/run.sh tenants PEER [ROUNDS]    the same with imports between accounts, and WebSocket
 set -euo pipefail
 cd "$(dirname "$0")/.."
-usage() { sed -n '2,5s/^# \{0,1\}//p' "$0" >&2; exit 2; }
+usage() { sed -n '2,6s/^# \{0,1\}//p' "$0" >&2; exit 2; }
 
 [[ $# -ge 1 ]] || usage
 mvn -q -B -ntp -pl nats-broker-bench -am -DskipTests package >&2
@@ -20,6 +21,6 @@ case $1 in
     for benchmark in ListenerOverhead JetStreamListenerThroughput ContextStart; do
       java -cp "$classpath" -Dapplication.classpath="$application" "dev.natsbroker.bench.spring.$benchmark" "${2:-7}"
     done ;;
-  load) [[ $# -ge 2 ]] || usage; exec java -cp "$classpath" dev.natsbroker.bench.LoadComparison "$PWD/nats-server" "$2" "${3:-3}" ;;
+  load|tenants) [[ $# -ge 2 ]] || usage; exec java -cp "$classpath" dev.natsbroker.bench.LoadComparison "$PWD/nats-server" "$2" "${3:-3}" "$1" ;;
   *) usage ;;
 esac

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * medians are compared. What counts is the server's own processor time for each message, read from {@code /proc}: it holds on
  * a noisy machine where throughput does not.
  *
- * <p>Usage: {@code LoadComparison OURS PEER [ROUNDS]}, both executables that take {@code -a} and {@code -p}.
+ * <p>Usage: {@code LoadComparison OURS PEER [ROUNDS [tenants]]}, both executables that take {@code -a}, {@code -p} and {@code -c}.
  */
 public final class LoadComparison {
     private static final int WARM_UP_ROUNDS = 2;
@@ -26,7 +26,7 @@ public final class LoadComparison {
     private LoadComparison() {}
 
     /** One server process. */
-    private record Server(Process process, int port) {
+    private record Server(Process process, int port, int webSocketPort) {
         long cpuNanos() throws IOException {
             String stat = Files.readString(Path.of("/proc/" + process.pid() + "/stat"));
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
@@ -44,14 +44,15 @@ public final class LoadComparison {
             throw new IllegalArgumentException("Name two executables: ours, then the one to compare with");
         }
         int rounds = args.length > 2 ? Integer.parseInt(args[2]) : 3;
+        boolean ofTenants = args.length > 3 && args[3].equals("tenants");
         List<Server> servers = new ArrayList<>();
         try {
-            servers.add(start(args[0]));
-            servers.add(start(args[1]));
+            servers.add(start(args[0], ofTenants));
+            servers.add(start(args[1], ofTenants));
             System.out.printf(
                     "%-12s%14s%14s%8s%12s%12s%8s%n",
                     "scenario", "ours msg/s", "peer msg/s", "ratio", "ours ns", "peer ns", "ratio");
-            for (Scenario scenario : Scenario.ALL) {
+            for (Load scenario : ofTenants ? TenantScenario.ALL : Scenario.ALL) {
                 compare(scenario, servers, rounds);
             }
         } finally {
@@ -59,12 +60,22 @@ public final class LoadComparison {
         }
     }
 
-    private static Server start(String executable) throws IOException, InterruptedException {
+    private static Server start(String executable, boolean ofTenants) throws IOException, InterruptedException {
         int port;
-        try (ServerSocket free = new ServerSocket(0)) {
+        int webSocketPort;
+        try (ServerSocket free = new ServerSocket(0);
+                ServerSocket another = new ServerSocket(0)) {
             port = free.getLocalPort();
+            webSocketPort = another.getLocalPort();
         }
-        Process process = new ProcessBuilder(executable, "-a", "127.0.0.1", "-p", String.valueOf(port))
+        List<String> command = new ArrayList<>(List.of(executable, "-a", "127.0.0.1", "-p", String.valueOf(port)));
+        if (ofTenants) {
+            Path file = Files.createTempFile("tenants", ".conf");
+            file.toFile().deleteOnExit();
+            Files.writeString(file, String.format(Locale.ROOT, TenantScenario.CONFIGURATION, webSocketPort));
+            command.addAll(List.of("-c", file.toString()));
+        }
+        Process process = new ProcessBuilder(command)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
@@ -72,7 +83,7 @@ public final class LoadComparison {
         while (System.nanoTime() < deadline) {
             try (Socket socket = new Socket("127.0.0.1", port)) {
                 if (socket.getInputStream().read() == 'I') {
-                    return new Server(process, port);
+                    return new Server(process, port, webSocketPort);
                 }
             } catch (IOException notYet) {
                 process.waitFor(20, TimeUnit.MILLISECONDS);
@@ -82,7 +93,7 @@ public final class LoadComparison {
         throw new IOException("No answer from " + executable + " on port " + port);
     }
 
-    private static void compare(Scenario scenario, List<Server> servers, int rounds) throws IOException {
+    private static void compare(Load scenario, List<Server> servers, int rounds) throws IOException {
         List<List<Result>> results = List.of(new ArrayList<>(), new ArrayList<>());
         for (int round = 0; round < WARM_UP_ROUNDS + rounds; round++) {
             for (int i = 0; i < servers.size(); i++) {
@@ -108,12 +119,12 @@ public final class LoadComparison {
                 costs[1] / costs[0]);
     }
 
-    private static Result measure(Scenario scenario, Server server) throws IOException {
-        LoadRun run = new LoadRun(scenario, server.port());
+    private static Result measure(Load scenario, Server server) throws IOException {
+
         long cpuBefore = server.cpuNanos();
-        long wallNanos = run.run();
+        long wallNanos = scenario.run(server.port(), server.webSocketPort());
         long cpuNanos = server.cpuNanos() - cpuBefore;
-        double counted = run.counted();
+        double counted = scenario.counted();
         return new Result(counted / wallNanos * TimeUnit.SECONDS.toNanos(1), cpuNanos / counted);
     }
 

@@ -15,7 +15,7 @@ import java.util.List;
  * prepared block of messages; subscribers count the bytes that they receive, since every delivery has the same length.
  */
 final class LoadRun {
-    private static final int BLOCK_MESSAGES = 256;
+    static final int BLOCK_MESSAGES = 256;
     private static final String SUBJECT = "bench.x";
     private static final long TIMEOUT_MILLIS = 10_000;
 
@@ -68,11 +68,6 @@ final class LoadRun {
         }
     }
 
-    /** The messages that are really sent: whole blocks. */
-    long counted() {
-        return scenario.counted() / scenario.messages() * (scenario.messages() / BLOCK_MESSAGES * BLOCK_MESSAGES);
-    }
-
     private long deliveryLength() {
         return ("MSG " + SUBJECT + " 1 " + scenario.size() + "\r\n").length() + scenario.size() + 2L;
     }
@@ -101,7 +96,7 @@ final class LoadRun {
 
     private void drive(Selector selector) throws IOException {
         ByteBuffer in = ByteBuffer.allocateDirect(256 << 10);
-        long wanted = scenario.subscribers() == 0 ? 0 : deliveryLength() * counted();
+        long wanted = scenario.subscribers() == 0 ? 0 : deliveryLength() * scenario.counted();
         long received = 0;
         boolean barrierSent = false;
         while (true) {

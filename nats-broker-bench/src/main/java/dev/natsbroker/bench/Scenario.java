@@ -1,5 +1,6 @@
 package dev.natsbroker.bench;
 
+import java.io.IOException;
 import java.util.List;
 
 /**
@@ -11,7 +12,7 @@ import java.util.List;
  * @param subscribers connections that receive
  * @param queue whether the subscribers share the messages in one queue group
  */
-record Scenario(String name, int messages, int size, int publishers, int subscribers, boolean queue) {
+record Scenario(String name, int messages, int size, int publishers, int subscribers, boolean queue) implements Load {
     static final List<Scenario> ALL = List.of(
             new Scenario("pub16", 4_000_000, 16, 1, 0, false),
             new Scenario("pub128", 4_000_000, 128, 1, 0, false),
@@ -22,8 +23,14 @@ record Scenario(String name, int messages, int size, int publishers, int subscri
             new Scenario("queue4", 1_000_000, 128, 1, 4, true));
 
     /** The number of messages that count: deliveries, or publishes where nobody listens. */
-    long counted() {
-        long published = (long) messages * publishers;
+    @Override
+    public long counted() {
+        long published = (long) (messages - messages % LoadRun.BLOCK_MESSAGES) * publishers;
         return subscribers == 0 || queue ? published : published * subscribers;
+    }
+
+    @Override
+    public long run(int port, int webSocketPort) throws IOException {
+        return new LoadRun(this, port).run();
     }
 }
