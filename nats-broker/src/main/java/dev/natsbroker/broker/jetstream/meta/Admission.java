@@ -62,16 +62,14 @@ public record Admission(Catalog catalog, JetStreamAccount account) implements St
         StreamConfig before = find(config.name());
         boolean staysInTier = before != null && before.numReplicas() == config.numReplicas();
         Tier tier = tierOf(config);
-        List<StreamRecord> others = catalog.streamsOf(account.name()).stream()
-                .filter(other -> isOther(other, config))
-                .toList();
+        
         if (!staysInTier
                 && tier.limits().maxStreams() > 0
-                && tier.count(others) >= tier.limits().maxStreams()) {
+                && tier.count(othersThan(config)) >= tier.limits().maxStreams()) {
             throw JetStreamError.MAXIMUM_STREAMS_LIMIT.toException();
         }
         if (before == null || !staysInTier || config.maxBytes() > before.maxBytes()) {
-            requireReservable(tier, others, config);
+            requireReservable(tier, config);
         }
     }
 
@@ -79,12 +77,16 @@ public record Admission(Catalog catalog, JetStreamAccount account) implements St
         return !stream.config().name().equals(config.name());
     }
 
-    private static void requireReservable(Tier tier, List<StreamRecord> others, StreamConfig config) {
+    private List<StreamRecord> othersThan(StreamConfig config) {
+return catalog.streamsOf(account.name()).stream().filter(other -> isOther(other, config)).toList();
+}
+
+private void requireReservable(Tier tier, StreamConfig config) {
         boolean memory = config.storage() == StorageType.MEMORY;
         long max = tier.bytesMax(memory);
         if (max >= 0
                 && Math.max(1, config.maxBytes())
-                        > (max - tier.reserved(others, memory)) / tier.weightOf(config.numReplicas())) {
+                        > (max - tier.reserved(othersThan(config), memory)) / tier.weightOf(config.numReplicas())) {
             throw noSpaceFor(config);
         }
     }

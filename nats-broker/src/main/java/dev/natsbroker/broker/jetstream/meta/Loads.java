@@ -1,35 +1,48 @@
 package dev.natsbroker.broker.jetstream.meta;
 
-import dev.natsbroker.broker.jetstream.model.StorageType;
-import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import java.util.HashMap;
 import java.util.Map;
-
-/** What the streams of the catalog take of servers and groups, at one moment. */
+import org.jspecify.annotations.Nullable;
+import dev.natsbroker.broker.jetstream.model.StorageType;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+/** What the streams of the catalog take of servers and groups. Owned by the control lane. */
 final class Loads {
 
+    private record Space(String server, StorageType storage) {}
+
     private final Map<String, Integer> streams = new HashMap<>();
-    private final Map<String, Long> reserved = new HashMap<>();
+    private final Map<Space, Long> reserved = new HashMap<>();
     private final Map<Long, Integer> ofGroups = new HashMap<>();
 
-    /** Counts all streams but {@code placed}, and the reservations of those with its kind of storage. */
-    Loads(Catalog catalog, String account, StreamConfig placed) {
-        for (StreamRecord stream : catalog.streams()) {
-            StreamConfig config = stream.config();
-            if (!config.name().equals(placed.name()) || !stream.account().equals(account)) {
-                stream.sites()
-                        .forEach(site ->
-                                add(site, config.storage() == placed.storage() ? Math.max(0, config.maxBytes()) : 0));
+    /** Counts a stream in the place of another; either may be missing. */
+    void replace(@Nullable StreamRecord before, @Nullable StreamRecord after) {
+        if (before != null) {
+            count(before, -1);
+        }
+        if (after != null) {
+            count(after, 1);
+        }
+    }
+
+    private void count(StreamRecord stream, int change) {
+        StreamConfig config = stream.config();
+        for (Site site : stream.sites()) {
+            ofGroups.merge(site.group(), change, Integer::sum);
+            for (String server : site.servers()) {
+                streams.merge(server, change, Integer::sum);
+                reserved.merge(new Space(server, config.storage()), change * Math.max(0, config.maxBytes()), Long::sum);
             }
         }
     }
 
-    private void add(Site site, long bytes) {
-        ofGroups.merge(site.group(), 1, Integer::sum);
-        for (String server : site.servers()) {
-            streams.merge(server, 1, Integer::sum);
-            reserved.merge(server, bytes, Long::sum);
-        }
+    /** A copy that does not count a stream. */
+    Loads without(@Nullable StreamRecord stream) {
+        Loads copy = new Loads();
+        copy.streams.putAll(streams);
+        copy.reserved.putAll(reserved);
+        copy.ofGroups.putAll(ofGroups);
+        copy.replace(stream, null);
+        return copy;
     }
 
     int streamsOn(ServerRecord server) {
@@ -41,9 +54,7 @@ final class Loads {
     }
 
     boolean hasSpace(ServerRecord server, StreamConfig config) {
-        long max = config.storage() == StorageType.MEMORY
-                ? server.profile().memoryBytesMax()
-                : server.profile().fileBytesMax();
-        return Math.max(1, config.maxBytes()) <= max - reserved.getOrDefault(server.name(), 0L);
+        long max = config.storage() == StorageType.MEMORY ? server.profile().memoryBytesMax() : server.profile().fileBytesMax();
+        return Math.max(1, config.maxBytes()) <= max - reserved.getOrDefault(new Space(server.name(), config.storage()), 0L);
     }
 }

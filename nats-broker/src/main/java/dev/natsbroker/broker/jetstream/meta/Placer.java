@@ -43,7 +43,7 @@ final class Placer {
         this.roster = roster;
         this.config = config;
         this.wish = wish;
-        this.loads = new Loads(catalog, account, config);
+        this.loads = catalog.loadsWithout(new StreamKey(account, config.name()));
         this.placement = Objects.requireNonNullElse(config.placement(), new Placement("", List.of(), ""));
         this.uniqueTag = uniqueTag == null || placement.tags().stream().anyMatch(tag -> begins(tag, uniqueTag))
                 ? null

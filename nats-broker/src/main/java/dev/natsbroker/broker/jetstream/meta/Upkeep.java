@@ -123,9 +123,7 @@ public final class Upkeep {
     }
 
     private Set<Long> unusedGroups() {
-        Set<Long> unused = new HashSet<>(meta.catalog().groups().keySet());
-        meta.catalog().streams().forEach(stream -> stream.sites().forEach(site -> unused.remove(site.group())));
-        return unused;
+        return meta.catalog().groups().values().stream().filter(group -> !meta.catalog().isUsed(group)).map(GroupRecord::id).collect(Collectors.toSet());
     }
 
     /** Those of {@code present} that every review has found for at least {@code limit}. */
