@@ -5,8 +5,11 @@ import io.nats.client.JetStreamApiException;
 import io.nats.client.Message;
 import io.nats.client.api.PublishAck;
 import io.nats.client.impl.Headers;
+import io.nats.client.support.NatsJetStreamConstants;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -14,12 +17,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes to streams: a request whose reply is the stream's confirmation, and which is tried again if nobody gets it. */
+/** Publishes to streams: a request whose reply is the stream's confirmation, and which is tried again while the stream changes its leader. */
 final class StreamPublisher {
     /** ADR-22. */
     private static final int RETRIES = 2;
 
     private static final Duration RETRY_WAIT = Duration.ofMillis(250);
+
+    /** {@code err_code} of a leader that was deposed before it knew whether the message is stored. */
+    private static final int OUTCOME_UNKNOWN = 10008;
+
+    private static final byte[] REFUSAL_START = "{\"error\"".getBytes(StandardCharsets.US_ASCII);
 
     private StreamPublisher() {}
 
@@ -32,15 +40,44 @@ final class StreamPublisher {
     static Message request(
             Connection connection, String subject, @Nullable Headers headers, byte[] body, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
+        Message inDoubt = null;
         for (int left = RETRIES; ; left--) {
             try {
-                return Requests.request(connection, subject, headers, body, until(deadline));
+                Message reply = Requests.request(connection, subject, headers, body, until(deadline));
+                if (!asksForAnother(reply, headers) || !isWorthAnother(connection, left, deadline) || !pause()) {
+                    return reply;
+                }
+                inDoubt = reply;
             } catch (NoRespondersException e) {
                 if (!isWorthAnother(connection, left, deadline) || !pause()) {
+                    if (inDoubt != null) {
+                        return inDoubt; // "not stored" may be untrue
+                    }
                     throw noStream(connection, subject, e);
                 }
             }
         }
+    }
+
+    /** Only an id keeps the message from being stored twice. The next leader knows nothing of a batch that was begun. */
+    private static boolean asksForAnother(Message reply, @Nullable Headers headers) {
+        if (headers == null
+                || !isRefusal(reply.getData())
+                || !headers.containsKey(NatsJetStreamConstants.MSG_ID_HDR)
+                || headers.containsKey(NatsJetStreamConstants.NATS_BATCH_ID_HDR)) {
+            return false;
+        }
+        try {
+            ackOf(reply, "");
+            return false;
+        } catch (JetStreamException e) {
+            return e.getErrorCode() == OUTCOME_UNKNOWN;
+        }
+    }
+
+    /** Spares confirmations from being parsed twice. */
+    private static boolean isRefusal(byte @Nullable [] answer) {
+        return answer != null && Arrays.mismatch(answer, REFUSAL_START) == REFUSAL_START.length;
     }
 
     /** A stream that has lost its leader answers as little as one that does not exist, but has another leader soon. */
@@ -73,7 +110,7 @@ final class StreamPublisher {
         long deadline = System.nanoTime() + timeout.toNanos();
         Supplier<CompletableFuture<Message>> request =
                 () -> Requests.requestAsync(connection, subject, headers, body, until(deadline), continuations);
-        return requestAsync(connection, request, RETRIES, deadline, continuations)
+        return requestAsync(connection, request, headers, RETRIES, deadline, continuations)
                 .handle((reply, failure) -> {
                     if (failure != null) {
                         throw failure(connection, subject, failure);
@@ -85,18 +122,33 @@ final class StreamPublisher {
     private static CompletableFuture<Message> requestAsync(
             Connection connection,
             Supplier<CompletableFuture<Message>> request,
+            @Nullable Headers headers,
             int left,
             long deadline,
             Executor continuations) {
-        return request.get().exceptionallyCompose(failure -> {
-            if (!(unwrap(failure) instanceof NoRespondersException) || !isWorthAnother(connection, left, deadline)) {
-                return CompletableFuture.failedFuture(failure);
-            }
-            Executor later =
-                    CompletableFuture.delayedExecutor(RETRY_WAIT.toNanos(), TimeUnit.NANOSECONDS, continuations);
-            return CompletableFuture.runAsync(() -> {}, later)
-                    .thenCompose(ignored -> requestAsync(connection, request, left - 1, deadline, continuations));
-        });
+        Supplier<CompletableFuture<Message>> again = () -> pauseAsync(continuations)
+                .thenCompose(ignored -> requestAsync(connection, request, headers, left - 1, deadline, continuations));
+        CompletableFuture<Message> attempt = request.get();
+        return attempt.handle((reply, failure) -> {
+                    boolean isPassing = failure == null ? asksForAnother(reply, headers) : isNobodyThere(failure);
+                    if (!isPassing || !isWorthAnother(connection, left, deadline)) {
+                        return attempt;
+                    }
+                    // After an answer that left it open, "not stored" may be untrue.
+                    return again.get()
+                            .exceptionallyCompose(
+                                    later -> isNobodyThere(later) ? attempt : CompletableFuture.failedFuture(later));
+                })
+                .thenCompose(outcome -> outcome);
+    }
+
+    private static CompletableFuture<Void> pauseAsync(Executor continuations) {
+        return CompletableFuture.runAsync(
+                () -> {}, CompletableFuture.delayedExecutor(RETRY_WAIT.toNanos(), TimeUnit.NANOSECONDS, continuations));
+    }
+
+    private static boolean isNobodyThere(Throwable failure) {
+        return unwrap(failure) instanceof NoRespondersException;
     }
 
     private static Throwable unwrap(Throwable failure) {
