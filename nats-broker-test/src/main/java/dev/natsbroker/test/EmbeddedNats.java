@@ -54,8 +54,8 @@ public @interface EmbeddedNats {
 
     /**
      * How many servers there are; several form a cluster. All connections of a Spring application know all of them, and other clients learn
-     * of the others from the one that they connect to. JetStream is on the first one, which is the {@code NatsBroker} of the test;
-     * {@link NatsFaults#stopServer} stops one.
+     * of the others from the one that they connect to. All have JetStream, so streams may have replicas. The first one is the
+     * {@code NatsBroker} of the test; {@link NatsFaults#stopServer} stops one.
      */
     int servers() default 1;
 

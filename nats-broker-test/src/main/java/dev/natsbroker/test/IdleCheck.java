@@ -12,6 +12,8 @@ import dev.natsbroker.broker.monitoring.JetStreamView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -47,15 +49,20 @@ final class IdleCheck {
     private List<String> left() {
         settlement.await();
         List<String> left = new ArrayList<>();
-        broker.running().forEach(server -> add(server, left));
+        Set<String> unserved = new TreeSet<>(new Leaders(broker.cluster()).replicatedStreams(account));
+        broker.running().forEach(server -> add(server, unserved, left));
+        unserved.forEach(stream -> left.add("stream " + stream + " has no leader"));
         return left;
     }
 
-    private void add(NatsBroker server, List<String> left) {
+    private void add(NatsBroker server, Set<String> unserved, List<String> left) {
         JetStreamView jetStream = server.view().jetStream();
         JetStreamAccount streams = jetStream == null ? null : jetStream.engine().account(account);
         if (streams != null) {
-            streams.snapshot().forEach(stream -> addConsumers(stream, left));
+            for (StreamEntry stream : streams.snapshot()) {
+                unserved.remove(stream.name());
+                addConsumers(stream, left);
+            }
         }
         for (ClientConnection connection : server.view().clients().open()) {
             ClientSnapshot client = connection.snapshot(false);

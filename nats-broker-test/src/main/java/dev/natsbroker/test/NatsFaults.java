@@ -135,7 +135,7 @@ public final class NatsFaults {
      * Stops a server of the cluster, as an operator would: its clients go to the other servers. When this is released, the server
      * starts again at the same port, with the streams that it had. Accounts are not spared: they all lose the server.
      *
-     * @param number 1 for the first server, which has JetStream
+     * @param number 1 for the first server
      * @throws IllegalArgumentException if there is no such server, or it is stopped already
      * @throws IllegalStateException if the broker is no cluster
      */
@@ -217,6 +217,18 @@ public final class NatsFaults {
      */
     public NatsBroker server(int number) {
         return broker.cluster().server(number).broker();
+    }
+
+    /**
+     * The number of the server that leads a stream and its consumers, or holds its only replica. During an election it waits for the winner.
+     *
+     * @throws IllegalArgumentException if there is no such stream
+     * @throws IllegalStateException if the broker is no cluster, or the stream has no leader within a minute
+     */
+    public int leaderOf(String stream) {
+        int leader = new Leaders(requireCluster("find a leader")).await(account, stream);
+        settle(); // the others learn what a new leader listens to
+        return leader;
     }
 
     /**

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A broker for tests, with what only tests need: a clock to be moved, places to break something, streams that leave nothing. It may be a
- * cluster, whose first server is the one with JetStream.
+ * cluster.
  */
 final class TestBroker implements AutoCloseable {
     private final TestCluster cluster;

@@ -2,7 +2,6 @@ package dev.natsbroker.test;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
-import dev.natsbroker.broker.config.BrokerOptionsBuilder;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ManualClock;
 import java.time.Duration;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 final class TestCluster implements AutoCloseable {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final Duration JOIN_MAX = Duration.ofSeconds(30);
-    private static final String NAME = "nats";
 
     private final List<TestServer> servers;
     private final @Nullable ClusterNetwork network;
@@ -41,35 +39,19 @@ final class TestCluster implements AutoCloseable {
         ClusterNetwork network = new ClusterNetwork(count, clock == null ? BrokerClock.system() : clock);
         try {
             for (int number = 1; number <= count; number++) {
-                TestServer server = TestServer.start(member(options, number, network), faultPoints, clock);
+                TestServer server = TestServer.start(MemberOptions.of(options, number, network), faultPoints, clock);
                 servers.add(server);
                 network.locate(number, server.clusterPort());
             }
             TestCluster cluster = new TestCluster(servers, network);
             cluster.awaitJoined();
+            cluster.awaitJetStream();
             return cluster;
         } catch (RuntimeException e) {
             servers.forEach(TestServer::close);
             network.close();
             throw e;
         }
-    }
-
-    /** The options of one server. Only the first has JetStream, and the port that was asked for. */
-    private static BrokerOptions member(BrokerOptions options, int number, ClusterNetwork network) {
-        String name = Objects.requireNonNullElse(options.identity().serverName(), NAME);
-        BrokerOptionsBuilder member = options.toBuilder()
-                .serverName(name + "-" + number)
-                .cluster(cluster -> cluster.name(
-                                Objects.requireNonNullElse(options.cluster().name(), NAME))
-                        .host(EmbeddedSettings.LOCALHOST)
-                        .port(-1)
-                        .poolSize(-1)
-                        .advertise(network.advertisedAddress())
-                        .routes(network.routesOf(number)));
-        return number == 1
-                ? member.build()
-                : member.port(0).jetStream(js -> js.enabled(false)).build();
     }
 
     List<TestServer> servers() {
@@ -135,12 +117,12 @@ final class TestCluster implements AutoCloseable {
 
     /** Takes {@link #cut} back, and returns when the servers that can be connected are. */
     void heal(List<ClusterLink> links) {
-        change(() -> links.forEach(ClusterLink::heal));
+        mend(() -> links.forEach(ClusterLink::heal));
     }
 
     /** Makes a link fast again, and returns when its servers are connected: they may have given it up meanwhile. */
     void endDelay(ClusterLink link) {
-        change(() -> link.delay(Duration.ZERO));
+        mend(() -> link.delay(Duration.ZERO));
     }
 
     /** Stops a server, and returns when the others have noticed. */
@@ -164,7 +146,7 @@ final class TestCluster implements AutoCloseable {
     /** Starts a stopped server again, which lets no clients in yet, and returns when it is connected to all that it can reach. */
     void startAgain(int number) {
         TestServer server = server(number);
-        change(() -> {
+        mend(() -> {
             NatsBroker before = server.broker();
             server.startAgain(before.options().toBuilder()
                     .port(before.port())
@@ -172,6 +154,26 @@ final class TestCluster implements AutoCloseable {
                     .build());
             network().locate(number, server.clusterPort());
         });
+    }
+
+    private void mend(Runnable change) {
+        changing.lock();
+        try {
+            change(change);
+            awaitJetStream();
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    /** Waits for the elections, unless a link that is still broken may keep them from ending. */
+    private void awaitJetStream() {
+        boolean areLinksFine = network().pairs().stream()
+                .noneMatch(pair -> pair.link().isCut() || pair.link().isSlow());
+        if (areLinksFine && running().size() > servers.size() / 2) {
+            new Leaders(this).awaitAll();
+            new Settlement(this).await(); // the others learn what new leaders listen to
+        }
     }
 
     private void change(Runnable change) {

@@ -39,7 +39,10 @@ final class TestServer implements AutoCloseable {
         this.clock = clock;
         Path store = options.jetStream().storeDirectory();
         this.memory = EmbeddedSettings.MEMORY.equals(store) ? new MemoryDisk() : null;
-        this.folder = EmbeddedSettings.FOLDER.equals(store) ? temporaryFolder() : null;
+        // The library behind replicated logs makes folders on the real disk, wherever the data is.
+        boolean needsFolder =
+                EmbeddedSettings.FOLDER.equals(store) || (memory != null && options.hasJetStreamCluster());
+        this.folder = needsFolder ? temporaryFolder() : null;
         BrokerOptions inForce = folder == null
                 ? options
                 : options.toBuilder().jetStream(js -> js.storeDirectory(folder)).build();

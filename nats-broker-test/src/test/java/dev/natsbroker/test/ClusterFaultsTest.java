@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import dev.natsbroker.broker.NatsBroker;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
+import io.nats.client.JetStreamManagement;
 import io.nats.client.Nats;
 import io.nats.client.Subscription;
-import io.nats.client.api.StreamConfiguration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -173,29 +173,26 @@ class ClusterFaultsTest {
     }
 
     private void assertComesBack() throws Exception {
-        NatsBroker before = faults.server(1);
-        Connection client = connect(2);
-        SlowMachine.management(client)
-                .addStream(StreamConfiguration.builder()
-                        .name("KEPT")
-                        .subjects("kept")
-                        .build());
-        assertions.awaitIdle();
-        SlowMachine.jetStream(client).publish("kept", "before the kill".getBytes(UTF_8));
+        SlowMachine.addStream(connect(1), "KEPT", 1);
+        int holder = faults.leaderOf("KEPT");
+        NatsBroker before = faults.server(holder);
+        Connection client = connect(holder == 1 ? 2 : 1);
+        SlowMachine.store(client, "kept", "before-the-kill");
 
-        faults.killServer(1).release();
-        SlowMachine.jetStream(client).publish("kept", "before the restart".getBytes(UTF_8));
-        faults.restartServer(1);
+        faults.killServer(holder).release();
+        SlowMachine.store(client, "kept", "before-the-restart");
+        faults.restartServer(holder);
 
         assertThat(before.isRunning()).isFalse();
-        assertThat(faults.server(1).clientUri()).isEqualTo(before.clientUri());
-        assertThat(faults.server(1).clusterUri()).isEqualTo(before.clusterUri());
-        assertThat(SlowMachine.management(client).getMessage("KEPT", 1).getData())
+        assertThat(faults.server(holder).clientUri()).isEqualTo(before.clientUri());
+        assertThat(faults.server(holder).clusterUri()).isEqualTo(before.clusterUri());
+        JetStreamManagement streams = client.jetStreamManagement();
+        assertThat(SlowMachine.retry(() -> streams.getMessage("KEPT", 1)).getData())
                 .asString()
-                .isEqualTo("before the kill");
-        assertThat(SlowMachine.management(client).getMessage("KEPT", 2).getData())
+                .isEqualTo("before-the-kill");
+        assertThat(SlowMachine.retry(() -> streams.getMessage("KEPT", 2)).getData())
                 .asString()
-                .isEqualTo("before the restart");
+                .isEqualTo("before-the-restart");
     }
 
     @Test

@@ -10,7 +10,6 @@ import io.nats.client.ConnectionListener;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.Subscription;
-import io.nats.client.api.StreamConfiguration;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -95,23 +94,14 @@ class EmbeddedClusterTest {
     void shouldKeepTheStreamsOfAServerThatStartsAgain(NatsBroker broker, NatsFaults faults, NatsAssertions assertions)
             throws Exception {
         try (Connection client = connect(broker, "one")) {
-            SlowMachine.management(client)
-                    .addStream(StreamConfiguration.builder()
-                            .name("KEPT")
-                            .subjects("kept")
-                            .build());
-            SlowMachine.jetStream(client).publish("kept", new byte[0]);
+            SlowMachine.addStream(client, "KEPT", 3);
+            SlowMachine.store(client, "kept", "before");
 
             faults.stopServer(1).release();
             awaitResubscribed(client);
-            SlowMachine.jetStream(client).publish("kept", new byte[0]);
 
-            assertThat(SlowMachine.management(client)
-                            .getStreamInfo("KEPT")
-                            .getStreamState()
-                            .getMsgCount())
-                    .isEqualTo(2);
-            assertions.published("kept").hasCount(2);
+            assertThat(SlowMachine.store(client, "kept", "after").getSeqno()).isEqualTo(2);
+            assertions.published("kept").payloads().containsOnly("before", "after");
         }
     }
 
@@ -124,18 +114,8 @@ class EmbeddedClusterTest {
             }
 
             assertThat(server(client)).isNotEqualTo("nats-1");
-            assertThat(SlowMachine.management(client)
-                            .addStream(StreamConfiguration.builder()
-                                    .name("AFAR")
-                                    .subjects("afar")
-                                    .build())
-                            .getConfiguration()
-                            .getName())
-                    .isEqualTo("AFAR");
-            assertThat(SlowMachine.jetStream(client)
-                            .publish("afar", new byte[0])
-                            .getSeqno())
-                    .isEqualTo(1);
+            SlowMachine.addStream(client, "AFAR", 1);
+            assertThat(SlowMachine.store(client, "afar", "one").getSeqno()).isEqualTo(1);
         }
     }
 

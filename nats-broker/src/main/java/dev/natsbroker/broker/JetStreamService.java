@@ -120,7 +120,7 @@ final class JetStreamService implements JetStreamView {
             throw e;
         }
         Replication replication =
-                options.hasJetStreamCluster() ? new Replication(broker, controlLane, random, log) : null;
+                options.hasJetStreamCluster() ? new Replication(broker, controlLane, random, log, disk) : null;
         ClusterNode node = replication == null ? null : nodeOf(engine, replication, defaultStore);
         ExecutorService writer = OccasionalThread.named("nats-js-answers");
         JetStreamApi api = control.ask(() -> {

@@ -2,6 +2,7 @@ package dev.natsbroker.broker;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.events.Advisory;
 import dev.natsbroker.broker.events.AdvisoryPublisher;
 import dev.natsbroker.broker.jetstream.cluster.ClusterParts;
@@ -11,6 +12,7 @@ import dev.natsbroker.broker.jetstream.peer.Surroundings;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.replication.network.SystemNetwork;
 import dev.natsbroker.broker.replication.ratis.RatisConsensus;
+import dev.natsbroker.broker.replication.ratis.Tuning;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.Objects;
 import java.util.Set;
@@ -27,14 +29,14 @@ final class Replication implements AutoCloseable {
     private final OutboundMessage outbound = new OutboundMessage();
     private final Nuid ids;
 
-    Replication(BrokerRuntime broker, ControlLane control, RandomGenerator random, ServerLog log) {
+    Replication(BrokerRuntime broker, ControlLane control, RandomGenerator random, ServerLog log, Disk disk) {
         this.broker = broker;
         this.control = control;
         this.ids = new Nuid(random);
         Account system = Objects.requireNonNull(broker.accounts().systemAccount());
         this.network = new SystemNetwork(
                 broker.serverName(), broker.options().jetStream().domain(), system, broker.loops(), random, log);
-        this.consensus = new RatisConsensus(broker.serverName(), network, log);
+        this.consensus = new RatisConsensus(broker.serverName(), network, log, Tuning.DEFAULT, disk);
     }
 
     ClusterParts parts() {

@@ -1,0 +1,55 @@
+package dev.natsbroker.test;
+
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.BrokerOptionsBuilder;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the options of each server of a cluster from those that a test has given for all. */
+final class MemberOptions {
+    private static final String NAME = "nats";
+
+    private MemberOptions() {}
+
+    /**
+     * The options of one server. Only the first has the port that was asked for.
+     *
+     * @throws IllegalArgumentException if the servers could not share their streams
+     */
+    static BrokerOptions of(BrokerOptions options, int number, ClusterNetwork network) {
+        String name = Objects.requireNonNullElse(options.identity().serverName(), NAME) + "-" + number;
+        String clusterName = Objects.requireNonNullElse(options.cluster().name(), NAME);
+        BrokerOptionsBuilder member = options.toBuilder()
+                .serverName(name)
+                .cluster(cluster -> cluster.name(clusterName)
+                        .host(EmbeddedSettings.LOCALHOST)
+                        .port(-1)
+                        .poolSize(-1)
+                        .advertise(network.advertisedAddress())
+                        .routes(network.routesOf(number)));
+        if (options.jetStream().enabled()) {
+            requireSystemAccount(options);
+            member.jetStream(
+                    js -> js.storeDirectory(storeOf(name, options.jetStream().storeDirectory())));
+        }
+        return number == 1 ? member.build() : member.port(0).build();
+    }
+
+    private static void requireSystemAccount(BrokerOptions options) {
+        if (options.effectiveSystemAccount() == null) {
+            throw new IllegalArgumentException(
+                    "Cannot start a cluster with JetStream: its configuration has no system account,"
+                            + " in which servers replicate streams; name a system_account, or say jetStream = NONE");
+        }
+    }
+
+    private static Path storeOf(String server, @Nullable Path given) {
+        if (given == null) {
+            return EmbeddedSettings.FOLDER;
+        }
+        return given.equals(EmbeddedSettings.MEMORY) || given.equals(EmbeddedSettings.FOLDER)
+                ? given
+                : given.resolve(server);
+    }
+}

@@ -1,0 +1,95 @@
+package dev.natsbroker.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.natsbroker.broker.NatsBroker;
+import io.nats.client.Connection;
+import io.nats.client.ErrorListener;
+import io.nats.client.Nats;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Streams with replicas in an embedded cluster whose time stands still. */
+@EmbeddedNats(servers = 3, virtualTime = true)
+class ClusterStreamsTest {
+    private Connection client;
+
+    @BeforeEach
+    void connect(NatsBroker broker) throws Exception {
+        client = Nats.connect(SlowMachine.options(broker)
+                .reconnectWait(Duration.ofMillis(10))
+                .maxReconnects(-1)
+                .errorListener(new ErrorListener() {})
+                .build());
+    }
+
+    @AfterEach
+    void close() throws InterruptedException {
+        client.close();
+    }
+
+    @Test
+    void shouldKeepMessagesWhenAllServersAreKilled(NatsFaults faults) throws Exception {
+        SlowMachine.addStream(client, "KEPT", 3);
+        SlowMachine.store(client, "kept", "before");
+
+        List.of(1, 2, 3).forEach(faults::killServer);
+        faults.releaseAll();
+
+        assertThat(SlowMachine.store(client, "kept", "after").getSeqno()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldNameTheNextLeader(NatsFaults faults) throws Exception {
+        SlowMachine.addStream(client, "LED", 3);
+        int first = faults.leaderOf("LED");
+
+        faults.killServer(first);
+
+        assertThat(faults.leaderOf("LED")).isNotEqualTo(first);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> faults.leaderOf("NONE"))
+                .withMessageContainingAll("There is no stream \"NONE\"", "LED");
+    }
+
+    @Test
+    void shouldNotBeIdleWithoutALeader(NatsFaults faults, NatsAssertions assertions) throws Exception {
+        SlowMachine.addStream(client, "WAITS", 3);
+        faults.restartServer(1); // it returns knowing of the stream
+
+        faults.killServer(2);
+        faults.killServer(3);
+        faults.restartServer(1);
+
+        assertThatThrownBy(() -> assertions.awaitIdle(Duration.ofMillis(1)))
+                .hasMessageContaining("stream WAITS has no leader");
+        faults.releaseAll();
+        assertions.awaitIdle(SlowMachine.LONG);
+    }
+
+    @Test
+    void shouldForgetMessageIdsOnTheBrokersClock(NatsTestClock clock) throws Exception {
+        SlowMachine.addStream(client, "TIMED", 3);
+        SlowMachine.store(client, "timed", "one");
+        assertThat(SlowMachine.store(client, "timed", "one").getSeqno()).isEqualTo(1);
+
+        clock.advance(Duration.ofMinutes(3));
+
+        assertThat(SlowMachine.store(client, "timed", "one").getSeqno()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldAskForASystemAccount() {
+        EmbeddedSettings settings =
+                new EmbeddedSettings(0, "no_system_account: true", false, JetStreamStore.MEMORY, false, 3);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> TestAccount.open(settings, null))
+                .withMessageEndingWith("name a system_account, or say jetStream = NONE");
+    }
+}
