@@ -86,7 +86,7 @@ config:
   cluster:
     enabled: false
     port: 6222
-    # 3 or 5. Without JetStream: only one server of a cluster can have it.
+    # 3 or 5. With JetStream, streams go on while a majority of their replicas runs.
     replicas: 3
     # Clients only learn the name that they came by, not the addresses of the pods.
     noAdvertise: true

@@ -23,10 +23,7 @@
 
 {{- define "nats.check.cluster" -}}
 {{- $cluster := .Values.config.cluster -}}
-{{- $own := not (regexMatch "(^|/)nats(:|@|$)" .nats.container.image) -}}
-{{- if and $own $cluster.enabled .Values.config.jetstream.enabled }}
-- "config.cluster.enabled and config.jetstream.enabled are both true, but only one server of a cluster can have JetStream, and the pods are all alike: set config.cluster.enabled to false for one server with streams, or config.jetstream.enabled to false for a cluster"
-{{- else if and $cluster.enabled .Values.config.jetstream.enabled (lt (int $cluster.replicas) 2) }}
+{{- if and $cluster.enabled .Values.config.jetstream.enabled (lt (int $cluster.replicas) 2) }}
 - {{ printf "config.cluster.replicas is %v, but JetStream needs 2 servers in a cluster, and 3 to go on without one of them: raise it, or set config.cluster.enabled to false for a single server" $cluster.replicas | toJson }}
 {{- end }}
 {{- if and $cluster.enabled (ne (empty $cluster.routeURLs.user) (empty $cluster.routeURLs.password)) }}

@@ -58,8 +58,12 @@ lifecycle:
 {{- /*
 A restart mends failed writes and a server that hangs, not a damaged stream or a lame duck; so no probe asks for single streams. The store is
 read before the port opens: for that there are 15 minutes.
+
+Only the start of a pod with replicas waits for its streams: until they have caught up, the majority cannot spare the next pod. Later probes do
+not, or an election would take all pods from their clients at once.
 */ -}}
 {{- define "nats.probes" -}}
+{{- $replicates := and .Values.config.cluster.enabled .Values.config.jetstream.enabled }}
 {{- range $probe, $times := dict
   "startupProbe" (dict "initialDelaySeconds" 1 "periodSeconds" 2 "failureThreshold" 450)
   "readinessProbe" (dict "initialDelaySeconds" 0 "periodSeconds" 5 "failureThreshold" 2)
@@ -68,7 +72,7 @@ read before the port opens: for that there are 15 minutes.
 {{ $probe }}:
   {{- if $.Values.config.monitor.enabled }}
   httpGet:
-    path: {{ printf "%s/healthz?js-enabled-only=true" (include "nats.basePath" $) }}
+    path: {{ printf "%s/healthz%s" (include "nats.basePath" $) (ternary "" "?js-enabled-only=true" (and $replicates (eq $probe "startupProbe"))) }}
     port: monitor
     scheme: {{ ternary "HTTPS" "HTTP" $.Values.config.monitor.tls.enabled }}
   {{- else }}

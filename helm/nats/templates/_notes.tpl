@@ -31,6 +31,14 @@ Note: {{ . }}
 - {{ printf "streams may take %v, more than their volume of %v. On a full disk the server is not ready, and restarts: unless the volume was enlarged by hand, leave config.jetstream.fileStore.maxSize empty." .maxSize .pvc.size | toJson }}
 {{- end }}
 {{- end }}
+{{- if and .Values.config.cluster.enabled .Values.config.jetstream.enabled }}
+{{- if eq (int .Values.config.cluster.replicas) 2 }}
+- "with 2 servers, replicated streams stop whenever one pod is away: set config.cluster.replicas to 3."
+{{- end }}
+{{- if not .Values.config.monitor.enabled }}
+- "without config.monitor a rollout does not wait for replicas to catch up, and streams may pause during it."
+{{- end }}
+{{- end }}
 {{- if and .Values.tlsCA.enabled (not (include "nats.caFile" .)) }}
 - "tlsCA.enabled does nothing without tlsCA.configMapName or tlsCA.secretName."
 {{- end }}

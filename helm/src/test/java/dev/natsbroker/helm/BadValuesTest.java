@@ -80,9 +80,7 @@ class BadValuesTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "config: {cluster: {enabled: true}, jetstream: {enabled: true}}"
-                        + " | only one server of a cluster can have JetStream",
-                "{config: {cluster: {enabled: true, replicas: 1}, jetstream: {enabled: true}}, container: {image: {repository: nats}}}"
+                "config: {cluster: {enabled: true, replicas: 1}, jetstream: {enabled: true}}"
                         + " | config.cluster.replicas is 1, but JetStream needs 2 servers",
                 "config: {cluster: {enabled: true, routeURLs: {user: a}}} | has only one of user and password",
                 "config: {gateway: {enabled: true}, leafnodes: {enabled: true}}"

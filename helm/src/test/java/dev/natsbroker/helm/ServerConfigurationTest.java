@@ -219,6 +219,11 @@ class ServerConfigurationTest {
     }
 
     @Test
+void shouldReplicateStreamsInACluster() throws IOException {
+assertThat(check("config: {cluster: {enabled: true}, jetstream: {enabled: true}}").hasJetStreamCluster()).isTrue();
+}
+
+@Test
     void shouldConnectClusters() throws IOException {
         // when
         BrokerOptions options = check("""
