@@ -3,6 +3,7 @@ package dev.natsbroker.starter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.annotation.JetStreamListener;
 import dev.natsbroker.spring.annotation.Subscribe;
 import dev.natsbroker.spring.core.JetStreamOperations;
@@ -13,7 +14,7 @@ import dev.natsbroker.test.NatsFault;
 import dev.natsbroker.test.NatsFaults;
 import io.nats.client.Connection;
 import java.time.Duration;
-import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,9 @@ import org.springframework.context.annotation.Import;
             "spring.main.banner-mode=off",
             "nats.reconnect.delay=20ms",
             "nats.reconnect.jitter=0ms",
-            "nats.jetstream.streams.ORDERS.subjects=orders.*"
+            "nats.jetstream.streams.ORDERS.subjects=orders.*",
+            "nats.jetstream.streams.ORDERS.replicas=3",
+            "nats.jetstream.listener.ack-wait=5s"
         })
 @EmbeddedNats(servers = 3)
 class RollingRestartTest {
@@ -76,13 +79,23 @@ class RollingRestartTest {
                         .as("while %s", away)
                         .isEqualTo("tea costs 5");
             }
-            jetStream.publish("orders.new", "order " + server);
+            String order = "order-" + server;
+            await().atMost(LONG)
+                    .ignoreExceptionsInstanceOf(NatsException.class)
+                    .until(
+                            () -> jetStream
+                                    .to("orders.new")
+                                    .messageId(order)
+                                    .payload(order)
+                                    .publish(),
+                            Objects::nonNull);
             // A delivery that is lost with the next server would come again after later orders.
             assertions.awaitIdle(LONG);
         }
 
+        // An acknowledgement that is lost in an election brings its order again.
         await().atMost(LONG)
                 .untilAsserted(() ->
-                        assertThat(shop.billed).containsExactlyElementsOf(List.of("order 1", "order 2", "order 3")));
+                        assertThat(shop.billed.stream().distinct()).containsExactly("order-1", "order-2", "order-3"));
     }
 }

@@ -1,0 +1,67 @@
+package dev.natsbroker.starter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.core.JetStreamOperations;
+import dev.natsbroker.test.EmbeddedNats;
+import dev.natsbroker.test.NatsFault;
+import dev.natsbroker.test.NatsFaults;
+import io.nats.client.api.PublishAck;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.annotation.Configuration;
+
+/** The leader of a stream dies between a publish and its acknowledgement, as docs/testing.md shows it. */
+@EmbeddedOnly
+@SpringBootTest(
+        properties = {
+            "spring.main.banner-mode=off",
+            "nats.jetstream.publish-timeout=2s",
+            "nats.jetstream.streams.ORDERS.subjects=orders.*",
+            "nats.jetstream.streams.ORDERS.replicas=3"
+        })
+@EmbeddedNats(servers = 3)
+class LeaderDeathTest {
+    private static final Duration LONG = Duration.ofSeconds(90);
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class Application {}
+
+    @Autowired
+    JetStreamOperations jetStream;
+
+    @Test
+    void shouldStoreAnOrderOnce(NatsFaults faults) {
+        CompletableFuture<PublishAck> placed;
+        try (NatsFault lost = faults.losePublishAcks("ORDERS", Integer.MAX_VALUE)) {
+            placed = CompletableFuture.supplyAsync(() -> place("order-1"));
+            await().atMost(LONG).until(() -> lost.hits() > 0); // stored, and the publisher does not know
+            faults.killServer(faults.leaderOf("ORDERS"));
+        }
+
+        PublishAck ack = placed.join(); // from the next leader
+        assertThat(ack.isDuplicate()).isTrue();
+        assertThat(ack.getSeqno()).isEqualTo(1);
+    }
+
+    /** Stands for the application, which publishes with the same id until it has an answer. */
+    private PublishAck place(String id) {
+        return await().atMost(LONG)
+                .ignoreExceptionsInstanceOf(NatsException.class)
+                .until(
+                        () -> jetStream
+                                .to("orders.new")
+                                .messageId(id)
+                                .payload("tea")
+                                .publish(),
+                        Objects::nonNull);
+    }
+}
