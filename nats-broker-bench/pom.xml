@@ -8,7 +8,7 @@
   </parent>
   <artifactId>nats-broker-bench</artifactId>
   <name>NATS broker benchmarks</name>
-  <description>JMH benchmarks of the hot path, a load comparison with another NATS server, and the cost of the Spring side.</description>
+  <description>JMH benchmarks of the hot path, a load comparison with another NATS server, the cost of the Spring side, and clusters under faults.</description>
 
   <properties>
     <!-- Nobody compiles against it. -->
@@ -28,6 +28,16 @@
     <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 
