@@ -115,6 +115,7 @@ public final class ClusterNode {
     /** Accounts have got JetStream: their streams are served. */
     public void accountsChanged() {
         if (member != null) {
+            report(member, false);
             member.reviewStreams();
         }
     }
@@ -130,14 +131,18 @@ public final class ClusterNode {
             seek();
             return;
         }
-        List<Usage> before = usage;
-        usage = present.shares().count();
-        beat(++ticks % USAGE_TICKS == 0 || !usage.equals(before) ? usage : null);
-        present.shares().share();
-        present.upkeep().enterServers();
+        report(present, ++ticks % USAGE_TICKS == 0);
+        present.heard();
         if (ticks % 2 == 0) {
             present.review(presence == Heartbeat.Presence.LEAVING);
         }
+    }
+
+    private void report(ClusterMember present, boolean repeatsUsage) {
+        List<Usage> before = usage;
+        usage = present.shares().count();
+        beat(repeatsUsage || !usage.equals(before) ? usage : null);
+        present.shares().share();
     }
 
     private void beatSoon() {
@@ -202,7 +207,7 @@ public final class ClusterNode {
             beat(usage);
         }
         if (member != null) {
-            member.upkeep().enterServers();
+            member.heard();
         } else if (presence == Heartbeat.Presence.STAYING) {
             seek();
         }

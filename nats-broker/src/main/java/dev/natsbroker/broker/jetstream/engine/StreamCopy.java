@@ -9,6 +9,7 @@ import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.RemovalListener;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.jetstream.stream.ReplicaReader;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ public final class StreamCopy {
     /** The consumers that the store does not keep, while the stream does not run. */
     private List<KeptConsumer> unstored = List.of();
 
+    private @Nullable ReplicaReader reader;
     private boolean isClosed;
 
     StreamCopy(LaneStores stores, StreamStorage storage, StreamDefinition definition) {
@@ -121,6 +123,7 @@ public final class StreamCopy {
 
     /** Starts the stream, and enters it in the registry of its account. */
     public StreamConsumers start(JetStreamAccount owner, Supplier<@Nullable ClusterInfo> cluster) {
+        stopReads();
         StreamDefinition definition = definition();
         StreamEntry made = new StreamEntry(owner, definition.config(), created);
         Stream stream = stores.place(storage, owner, definition, cluster);
@@ -147,6 +150,22 @@ public final class StreamCopy {
         running = consumers;
     }
 
+    /** Answers direct gets, unless the stream runs here. */
+    public void startReads(JetStreamAccount owner, StreamConfig config) {
+        if (running == null && reader == null) {
+            reader = new ReplicaReader(
+                    storage.shared(), stores.hostOf(storage, owner, config, LaneStores.NO_CLUSTER), config, store());
+        }
+    }
+
+    /** Ends what {@link #startReads} has begun. */
+    public void stopReads() {
+        if (reader != null) {
+            reader.close();
+            reader = null;
+        }
+    }
+
     /** Whether a change is half done, which other replicas apply as a whole. */
     public boolean isInMidChange() {
         return running != null && running.stream().purges().isRunning();
@@ -167,6 +186,7 @@ public final class StreamCopy {
      */
     public void close(boolean isDeleted) {
         isClosed = true;
+        stopReads();
         end(isDeleted ? StreamConsumers::deleteStream : StreamConsumers::resign);
     }
 

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.Pace;
 import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
 import dev.natsbroker.broker.jetstream.replica.Term;
+import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -48,6 +49,8 @@ final class BlockLog implements SharedLog {
     private @Nullable Term term;
     private long position;
     private long durable;
+    private long leaseEndNanos;
+    private long lastCommitNanos;
     private boolean isDelaying;
     private boolean isOverdue;
     private volatile boolean isFull;
@@ -76,6 +79,7 @@ final class BlockLog implements SharedLog {
     /** Takes entries during a term; null ends that. */
     void lead(@Nullable Term present) {
         term = present;
+        leaseEndNanos = pace.nanoTime();
     }
 
     /** Takes nothing more, and never proposes what was gathered. Thread-safe. */
@@ -140,9 +144,34 @@ final class BlockLog implements SharedLog {
                 : gathered.position(Block.HEADER_BYTES);
         isOverdue = false;
         term.propose(block).thenRun(() -> {
-            times.add(pace.nanoTime() - begun);
+            renewLease(begun);
             confirmed(end);
         });
+    }
+
+    /** Where all commits take longer than a lease, consumers still have to deliver; one commit that a pause has held up extends nothing. */
+    private void renewLease(long proposedAt) {
+        long took = pace.nanoTime() - proposedAt;
+        long usual = Math.min(took, lastCommitNanos);
+        leaseEndNanos = proposedAt + Math.max(ReplicatedLog.LEASE.toNanos(), usual + usual / 4);
+        lastCommitNanos = took;
+        times.add(took);
+    }
+
+    @Override
+    public boolean claimLease() {
+        if (pace.nanoTime() - leaseEndNanos < 0) {
+            return true;
+        }
+        if (!hasFailed && gathered.position() == Block.HEADER_BYTES) {
+            probe();
+        }
+        return false;
+    }
+
+    /** Appends an entry that changes nothing. */
+    void probe() {
+        append(0, Block.PROBE, gathered.array(), 0, 0);
     }
 
     private void confirmed(long to) {

@@ -9,12 +9,12 @@ import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.Codec;
 import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
-import dev.natsbroker.broker.jetstream.replica.Manifest;
 import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import dev.natsbroker.broker.jetstream.replica.ReplicaState;
 import dev.natsbroker.broker.jetstream.store.DedupeTable;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
+import dev.natsbroker.broker.jetstream.store.file.Inventory;
 import dev.natsbroker.broker.lane.Lane;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -26,19 +26,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The stores of a group, from one load of a checkpoint until they are unloaded. Owned by the group's lane, except where noted. */
 final class GroupStores implements BlockLog.Listener {
-
-    /** What a manifest holds besides the folders. */
-    record Note(long position, long fence) {
-        static Note of(Manifest manifest) {
-            return manifest.note().length == 0
-                    ? new Note(0, 0)
-                    : Codec.decode(ByteBuffer.wrap(manifest.note()), Note.class);
-        }
-    }
 
     private record Member(FileStreamStore store, StreamCopy copy) {}
 
@@ -67,24 +59,25 @@ final class GroupStores implements BlockLog.Listener {
             Lane lane,
             Replica replica,
             Path directory,
-            Note note,
+            GroupNote note,
             CommitTimes times) {
         this.context = context;
         this.lane = lane;
         this.replica = replica;
-        this.fence = note.fence;
-        this.log = new BlockLog(context.pace(), lane, note.position, times, this);
+        this.fence = note.fence();
+        this.log = new BlockLog(context.pace(), lane, note.position(), times, this);
         this.attached = hosting.attach(lane, log);
         this.folders = new StoreFolders(hosting.fileContext(log), directory);
     }
 
-    CompletableFuture<Void> open(List<String> names, boolean toleratesDamage) {
+    CompletableFuture<Void> open(Map<Long, Inventory> stores, boolean toleratesDamage) {
         log.tolerateDamage(toleratesDamage);
         return context.write(
                         lane,
-                        () -> folders.open(names, opened -> {
+                        () -> folders.open(stores, opened -> {
                             if (toleratesDamage) {
                                 StoreFolders.readAll(opened.store());
+                                opened.store().stocktaking().finish();
                             }
                             lane.execute(() -> add(opened));
                         }))
@@ -143,7 +136,7 @@ final class GroupStores implements BlockLog.Listener {
         Member member = null;
         while (block.next()) {
             switch (block.type()) {
-                case Block.CREATE -> {}
+                case Block.CREATE, Block.PROBE -> {}
                 case Block.DROP -> remove(block.asset(), false);
                 case Block.FENCE -> fence = block.asset();
                 default -> {
@@ -157,12 +150,15 @@ final class GroupStores implements BlockLog.Listener {
                 }
             }
         }
+        if (log.position() < highestStored && block.position() >= highestStored) {
+            members.values().forEach(each -> each.store.stocktaking().finish());
+        }
         log.followed(block.position());
     }
 
     /** Logs that the leader acts on this revision of the catalog. */
     void fence(long revision) {
-        fence = Math.max(fence, revision);
+        fence = revision;
         log.append(fence, Block.FENCE, NOTHING, 0, 0);
     }
 
@@ -226,7 +222,13 @@ final class GroupStores implements BlockLog.Listener {
                 .map(store -> store.checkpoint(log.position()))
                 .toList();
         List<FileStreamStore> leftOut = List.copyOf(dropped);
-        Note note = new Note(log.position(), fence);
+        GroupNote note = new GroupNote(
+                log.position(),
+                fence,
+                stores.stream()
+                        .collect(Collectors.toMap(
+                                FileStreamStore::assetId,
+                                store -> store.stocktaking().take())));
         return new ReplicaState.Capture(
                 members.keySet().stream().map(String::valueOf).toList(),
                 () -> Codec.encode(note),

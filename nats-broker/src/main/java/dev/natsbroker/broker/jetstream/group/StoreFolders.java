@@ -9,6 +9,7 @@ import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.store.file.ConsumerStates;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreContext;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
+import dev.natsbroker.broker.jetstream.store.file.Inventory;
 import dev.natsbroker.broker.jetstream.store.file.UnreadableStoreException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -32,18 +33,17 @@ record StoreFolders(FileStoreContext context, Path directory) {
     record Opened(FileStreamStore store, StreamDefinition definition) {}
 
     /** Opens stores side by side, and passes each to {@code found}, on any thread. */
-    void open(List<String> folders, Consumer<Opened> found) throws IOException {
-        SideBySide.run(
-                context.background(),
-                folders.stream()
-                        .<SideBySide.Work>map(folder -> () -> found.accept(open(folder)))
-                        .toList());
+    void open(Map<Long, Inventory> stores, Consumer<Opened> found) throws IOException {
+        List<SideBySide.Work> works = new ArrayList<>();
+        stores.forEach((number, inventory) ->
+                works.add(() -> found.accept(open(directory.resolve(number.toString()), inventory))));
+        SideBySide.run(context.background(), works);
     }
 
-    private Opened open(String folder) throws IOException {
+    private Opened open(Path path, Inventory inventory) throws IOException {
         try {
-            Path path = directory.resolve(Long.toString(Long.parseLong(folder)));
             FileStreamStore store = FileStreamStore.open(context, path, ConsumerStates.USUAL, true);
+            store.stocktaking().begin(inventory);
             store.secure();
             return new Opened(store, StreamDefinition.fromBytes(store.meta()));
         } catch (UnreadableStoreException | NoSuchFileException e) {

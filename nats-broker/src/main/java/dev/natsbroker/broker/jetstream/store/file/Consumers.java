@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +80,9 @@ final class Consumers {
     private final ConsumerStates states;
     private final Map<Integer, Entry> byId = new LinkedHashMap<>();
     private final TreeSet<String> deletedNames = new TreeSet<>();
+    /** The consumers whose files should have been there, unless the journal deletes them. */
+    private final Set<Integer> missing = new HashSet<>();
+
     private int nextId = 1;
 
     Consumers(StreamCore core, JournalEntries entries, ConsumerStates states) {
@@ -131,6 +135,23 @@ final class Consumers {
 
     void nextId(int atLeast) {
         nextId = Math.max(nextId, atLeast);
+    }
+
+    List<Integer> ids() {
+        return List.copyOf(byId.keySet());
+    }
+
+    /** Notes which of these consumers were not loaded from their own files. */
+    void expect(List<Integer> ids) {
+        missing.addAll(ids);
+        byId.values().stream().filter(entry -> !entry.dirty).forEach(entry -> missing.remove(entry.id));
+    }
+
+    /** Whether any of them is missing; says so once. */
+    boolean takeMissing() {
+        boolean isAny = !missing.isEmpty();
+        missing.clear();
+        return isAny;
     }
 
     long highestPosition() {
@@ -195,6 +216,9 @@ final class Consumers {
         Disk disk = core.context.disk();
         Path copy = core.files.consumerCopy(state);
         boolean wasThere = disk.exists(state);
+        if (wasThere) { // the copy is not forced, and may be older
+            core.context.log().assetDamaged(problem);
+        }
         FileFrame.putAside(disk, state);
         if (disk.exists(copy) && load(copy, true) == null) {
             core.damage.mended("A consumer is read from " + copy + ": " + problem);
@@ -227,6 +251,9 @@ final class Consumers {
     void replay(byte type, byte[] bytes, int offset, int length, long position) {
         int id = Bytes.getInt(bytes, offset);
         Entry entry = byId.get(id);
+        if (type == JournalEntries.CONSUMER_DELETE) {
+            missing.remove(id);
+        }
         if (type == JournalEntries.CONSUMER_CREATE) {
             nextId(id + 1);
             if (entry == null) {

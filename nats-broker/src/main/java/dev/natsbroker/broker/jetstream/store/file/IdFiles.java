@@ -67,6 +67,13 @@ final class IdFiles {
         this.damage = damage;
     }
 
+    List<String> fileNames() {
+        return parts.entrySet().stream()
+                .map(part ->
+                        String.valueOf(files.ids(part.getKey(), part.getValue()).getFileName()))
+                .toList();
+    }
+
     /** Whether all ids are here that are remembered; else the messages tell more. */
     boolean isComplete() {
         return complete;
