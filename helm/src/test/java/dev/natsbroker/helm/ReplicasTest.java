@@ -1,29 +1,35 @@
 package dev.natsbroker.helm;
 
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
 
 /** What a cluster with JetStream needs of Kubernetes to find its majority, and to keep it. */
 class ReplicasTest {
-private final Release release = Chart.render("config: {cluster: {enabled: true}, jetstream: {enabled: true}}");
+    private final Release release = Chart.render("config: {cluster: {enabled: true}, jetstream: {enabled: true}}");
 
-@Test
-void shouldLetPodsMeetBeforeAnyIsReady() {
-assertThat(release.find("StatefulSet/nats", "spec", "podManagementPolicy")).isEqualTo("Parallel");
-assertThat(release.find("Service/nats-headless", "spec", "publishNotReadyAddresses")).isEqualTo(true);
-}
+    @Test
+    void shouldLetPodsMeetBeforeAnyIsReady() {
+        assertThat(release.find("StatefulSet/nats", "spec", "podManagementPolicy"))
+                .isEqualTo("Parallel");
+        assertThat(release.find("Service/nats-headless", "spec", "publishNotReadyAddresses"))
+                .isEqualTo(true);
+    }
 
-@Test
-void shouldTakeTheNextPodOnlyWhenTheLastHasCaughtUp() {
-assertThat(pathOf("startupProbe")).isEqualTo("/healthz");
-assertThat(release.find("PodDisruptionBudget/nats", "spec", "maxUnavailable")).isEqualTo(1);
-}
+    @Test
+    void shouldTakeTheNextPodOnlyWhenTheLastHasCaughtUp() {
+        assertThat(pathOf("startupProbe")).isEqualTo("/healthz");
+        assertThat(release.find("PodDisruptionBudget/nats", "spec", "maxUnavailable"))
+                .isEqualTo(1);
+    }
 
-@Test
-void shouldKeepPodsDuringAnElection() {
-assertThat(pathOf("readinessProbe")).isEqualTo("/healthz?js-enabled-only=true");
-assertThat(pathOf("livenessProbe")).isEqualTo("/healthz?js-enabled-only=true");
-}
+    @Test
+    void shouldKeepPodsDuringAnElection() {
+        assertThat(pathOf("readinessProbe")).isEqualTo("/healthz?js-enabled-only=true");
+        assertThat(pathOf("livenessProbe")).isEqualTo("/healthz?js-enabled-only=true");
+    }
 
-private String pathOf(String probe) { return String.valueOf(Release.at(release.container("nats"), probe, "httpGet", "path")); }
+    private String pathOf(String probe) {
+        return String.valueOf(Release.at(release.container("nats"), probe, "httpGet", "path"));
+    }
 }

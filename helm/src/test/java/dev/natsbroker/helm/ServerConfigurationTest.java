@@ -219,11 +219,13 @@ class ServerConfigurationTest {
     }
 
     @Test
-void shouldReplicateStreamsInACluster() throws IOException {
-assertThat(check("config: {cluster: {enabled: true}, jetstream: {enabled: true}}").hasJetStreamCluster()).isTrue();
-}
+    void shouldReplicateStreamsInACluster() throws IOException {
+        assertThat(check("config: {cluster: {enabled: true}, jetstream: {enabled: true}}")
+                        .hasJetStreamCluster())
+                .isTrue();
+    }
 
-@Test
+    @Test
     void shouldConnectClusters() throws IOException {
         // when
         BrokerOptions options = check("""

@@ -1,70 +1,105 @@
 package dev.natsbroker.bench.faults;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CancellationException;
-import java.time.Duration;
-import java.io.IOException;
-import org.jspecify.annotations.Nullable;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.natsbroker.broker.json.GoJson;
 import io.nats.client.Connection;
-import io.nats.client.Nats;
-import io.nats.client.Options;
 import io.nats.client.ErrorListener;
 import io.nats.client.Message;
-import tools.jackson.databind.JsonNode;
-import dev.natsbroker.broker.json.GoJson;
+import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.nats.client.impl.Headers;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** A connection of the official client that stays with one server, so that both sides of a partition are asked. Thread-safe. */
 record Client(Connection connection) implements AutoCloseable {
-private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-static Client of(Server server, String user) {
-Options options = Options.builder().server("nats://" + server.address() + ":4222").userInfo(user, user).ignoreDiscoveredServers()
-.maxReconnects(-1).reconnectWait(Duration.ofMillis(250)).reconnectBufferSize(0).connectionTimeout(TIMEOUT)
-.requestCleanupInterval(Duration.ofMillis(250)).errorListener(new ErrorListener() {}).build();
-return Patience.retry("a connection to " + server, () -> {
-server.requireRunning();
-try { return new Client(Nats.connect(options)); } catch (InterruptedException e) {
-Thread.currentThread().interrupt();
-throw new IOException(e);
-}
-});
-}
+    static Client of(Server server, String user) {
+        Options options = Options.builder()
+                .server("nats://" + server.address() + ":4222")
+                .userInfo(user, user)
+                .ignoreDiscoveredServers()
+                .maxReconnects(-1)
+                .reconnectWait(Duration.ofMillis(250))
+                .reconnectBufferSize(0)
+                .connectionTimeout(TIMEOUT)
+                .requestCleanupInterval(Duration.ofMillis(250))
+                .errorListener(new ErrorListener() {})
+                .build();
+        return Patience.retry("a connection to " + server, () -> {
+            server.requireRunning();
+            try {
+                return new Client(Nats.connect(options));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IOException(e);
+            }
+        });
+    }
 
-/** The answer, which may be a refusal; fails if there is none in time. */
-CompletableFuture<JsonNode> send(String subject, @Nullable Headers headers, String body, Duration timeout) {
-try {
-return connection.requestWithTimeout(subject, headers, body.getBytes(UTF_8), timeout)
-.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).thenApply(Client::read);
-} catch (IllegalStateException disconnected) { return CompletableFuture.failedFuture(disconnected); }
-}
+    /** The answer, which may be a refusal; fails if there is none in time. */
+    CompletableFuture<JsonNode> send(String subject, @Nullable Headers headers, String body, Duration timeout) {
+        try {
+            return connection
+                    .requestWithTimeout(subject, headers, body.getBytes(UTF_8), timeout)
+                    .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                    .thenApply(Client::read);
+        } catch (IllegalStateException disconnected) {
+            return CompletableFuture.failedFuture(disconnected);
+        }
+    }
 
-private static JsonNode read(Message answer) {
-if (answer.isStatusMessage()) { throw new IllegalStateException(answer.getStatus().toString()); }
-return GoJson.tree(answer.getData().length == 0 ? "{}".getBytes(UTF_8) : answer.getData());
-}
+    private static JsonNode read(Message answer) {
+        if (answer.isStatusMessage()) {
+            throw new IllegalStateException(answer.getStatus().toString());
+        }
+        return GoJson.tree(answer.getData().length == 0 ? "{}".getBytes(UTF_8) : answer.getData());
+    }
 
-/** Sends to JetStream's API; {@code json} has single quotes for double ones. */
-CompletableFuture<JsonNode> ask(String endpoint, String json) { return send("$JS.API." + endpoint, null, json.replace('\'', '"'), TIMEOUT); }
+    /** Sends to JetStream's API; {@code json} has single quotes for double ones. */
+    CompletableFuture<JsonNode> ask(String endpoint, String json) {
+        return send("$JS.API." + endpoint, null, json.replace('\'', '"'), TIMEOUT);
+    }
 
-/** The same, but it waits, and a refusal fails. */
-JsonNode call(String endpoint, String json) throws IOException { return accepted(await(ask(endpoint, json))); }
+    /** The same, but it waits, and a refusal fails. */
+    JsonNode call(String endpoint, String json) throws IOException {
+        return accepted(await(ask(endpoint, json)));
+    }
 
-static JsonNode await(CompletableFuture<JsonNode> answer) throws IOException {
-try { return answer.join(); } catch (CompletionException | CancellationException e) { throw new IOException("no answer: " + e.getMessage(), e); }
-}
+    static JsonNode await(CompletableFuture<JsonNode> answer) throws IOException {
+        try {
+            return answer.join();
+        } catch (CompletionException | CancellationException e) {
+            throw new IOException("no answer: " + e.getMessage(), e);
+        }
+    }
 
-static JsonNode accepted(JsonNode answer) throws IOException {
-if (answer.has("error")) { throw new IOException("refused: " + answer.path("error")); }
-return answer;
-}
+    static JsonNode accepted(JsonNode answer) throws IOException {
+        if (answer.has("error")) {
+            throw new IOException("refused: " + answer.path("error"));
+        }
+        return answer;
+    }
 
-/** The {@code err_code} of a refusal, else 0. */
-static int errorOf(JsonNode answer) { return answer.path("error").path("err_code").asInt(0); }
+    /** The {@code err_code} of a refusal, else 0. */
+    static int errorOf(JsonNode answer) {
+        return answer.path("error").path("err_code").asInt(0);
+    }
 
-@Override
-public void close() { try { connection.close(); } catch (InterruptedException e) { Thread.currentThread().interrupt(); } }
+    @Override
+    public void close() {
+        try {
+            connection.close();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
 }

@@ -6,15 +6,35 @@ import java.util.stream.Stream;
 
 /** What can be done to a cluster; {@link Saboteur} does it. */
 enum Fault {
-KILL_LEADER, KILL_MAJORITY, KILL_ALL, PAUSE, HALVES, ONE_WAY, BRIDGE, FULL_DISK, DAMAGED_FILES, EMPTY_DISK, REPLACED_SERVER, ROLLING_RESTART, POWER_CUT_ONE, POWER_CUT_ALL;
+    KILL_LEADER,
+    KILL_MAJORITY,
+    KILL_ALL,
+    PAUSE,
+    HALVES,
+    ONE_WAY,
+    BRIDGE,
+    FULL_DISK,
+    DAMAGED_FILES,
+    EMPTY_DISK,
+    REPLACED_SERVER,
+    ROLLING_RESTART,
+    POWER_CUT_ONE,
+    POWER_CUT_ALL;
 
-static Fault named(String name) {
-return Stream.of(values()).filter(fault -> fault.toString().equals(name)).findFirst()
-.orElseThrow(() -> new IllegalArgumentException("There is no fault \"" + name + "\": use " + List.of(values())));
-}
+    static Fault named(String name) {
+        return Stream.of(values())
+                .filter(fault -> fault.toString().equals(name))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalArgumentException("There is no fault \"" + name + "\": use " + List.of(values())));
+    }
 
-boolean cutsPower() { return this == POWER_CUT_ONE || this == POWER_CUT_ALL; }
+    boolean cutsPower() {
+        return this == POWER_CUT_ONE || this == POWER_CUT_ALL;
+    }
 
-@Override
-public String toString() { return name().toLowerCase(Locale.ROOT).replace('_', '-'); }
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
 }

@@ -1,89 +1,110 @@
 package dev.natsbroker.bench.faults;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Random;
-import java.util.Collections;
-import java.util.concurrent.TimeUnit;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
 
 /** Real servers under load and faults, and the check of what they have promised. {@code faults.sh} starts it, in namespaces of its own. */
 public final class FaultRound {
-private static final int SHOWN_MAX = 20;
+    private static final int SHOWN_MAX = 20;
 
-private final Plan plan;
-private final Cluster cluster;
-private final Random random;
-private final Tally tally = new Tally();
-private final LedgerLoad ledger;
-private final List<Workload> workloads;
+    private final Plan plan;
+    private final Cluster cluster;
+    private final Random random;
+    private final Tally tally = new Tally();
+    private final LedgerLoad ledger;
+    private final List<Workload> workloads;
 
-private FaultRound(Plan plan, Cluster cluster) {
-this.plan = plan; this.cluster = cluster; this.random = new Random(plan.seed());
-List<Client> clients = cluster.servers().stream().map(server -> Client.of(server, "app")).toList();
-this.ledger = new LedgerLoad(clients);
-this.workloads = List.of(ledger, new KeyValueLoad(clients, new Random(plan.seed())), new QueueLoad(clients));
-}
+    private FaultRound(Plan plan, Cluster cluster) {
+        this.plan = plan;
+        this.cluster = cluster;
+        this.random = new Random(plan.seed());
+        List<Client> clients = cluster.servers().stream()
+                .map(server -> Client.of(server, "app"))
+                .toList();
+        this.ledger = new LedgerLoad(clients);
+        this.workloads = List.of(ledger, new KeyValueLoad(clients, new Random(plan.seed())), new QueueLoad(clients));
+    }
 
-/** Takes the launcher of the server, a folder for logs and disks, and the options. Ends with 0 if all promises were kept. */
-public static void main(String[] arguments) throws IOException {
-Plan plan;
-try {
-if (arguments.length < 2 || ProcessHandle.current().pid() != 1) {
-throw new IllegalArgumentException("A round changes networks and mounts, and needs namespaces of its own: start it by faults.sh");
-}
-plan = Plan.of(List.of(arguments).subList(2, arguments.length));
-} catch (IllegalArgumentException e) { System.err.println(e.getMessage()); System.exit(2); return; }
-Progress.say("Round " + plan + " in " + arguments[1]);
-boolean hasPassed = false;
-Cluster cluster = Cluster.start(plan, Path.of(arguments[0]), Path.of(arguments[1]));
-try {
-cluster.awaitHealthy();
-hasPassed = new FaultRound(plan, cluster).run();
-} catch (IOException | RuntimeException e) { e.printStackTrace(System.out); }
-finally {
-if (!hasPassed) { cluster.keepEvidence(); }
-Progress.say((hasPassed ? "PASSED " : "FAILED ") + plan);
-System.exit(hasPassed ? 0 : 1); // the servers end with the first process of their namespace
-}
-}
+    /** Takes the launcher of the server, a folder for logs and disks, and the options. Ends with 0 if all promises were kept. */
+    public static void main(String[] arguments) throws IOException {
+        Plan plan;
+        try {
+            if (arguments.length < 2 || ProcessHandle.current().pid() != 1) {
+                throw new IllegalArgumentException(
+                        "A round changes networks and mounts, and needs namespaces of its own: start it by faults.sh");
+            }
+            plan = Plan.of(List.of(arguments).subList(2, arguments.length));
+        } catch (IllegalArgumentException e) {
+            System.err.println(e.getMessage());
+            System.exit(2);
+            return;
+        }
+        Progress.say("Round " + plan + " in " + arguments[1]);
+        boolean hasPassed = false;
+        Cluster cluster = Cluster.start(plan, Path.of(arguments[0]), Path.of(arguments[1]));
+        try {
+            cluster.awaitHealthy();
+            hasPassed = new FaultRound(plan, cluster).run();
+        } catch (IOException | RuntimeException e) {
+            e.printStackTrace(System.out);
+        } finally {
+            if (!hasPassed) {
+                cluster.keepEvidence();
+            }
+            Progress.say((hasPassed ? "PASSED " : "FAILED ") + plan);
+            System.exit(hasPassed ? 0 : 1); // the servers end with the first process of their namespace
+        }
+    }
 
-private boolean run() throws IOException {
-try { inflictFaults(); } finally { tally.report(); }
-workloads.forEach(Workload::stop);
-boolean hasPassed = true;
-for (Workload workload : workloads) {
-List<String> violations = workload.check(workload.stream().awaitWhole(cluster.names()));
-Progress.say(workload.stream().name() + ": " + workload.summary() + "; " + violations.size() + " violations");
-violations.stream().limit(SHOWN_MAX).forEach(violation -> Progress.say("  " + violation));
-hasPassed &= violations.isEmpty();
-}
-cluster.awaitHealthy();
-return hasPassed;
-}
+    private boolean run() throws IOException {
+        try {
+            inflictFaults();
+        } finally {
+            tally.report();
+        }
+        workloads.forEach(Workload::stop);
+        boolean hasPassed = true;
+        for (Workload workload : workloads) {
+            List<String> violations = workload.check(workload.stream().awaitWhole(cluster.names()));
+            Progress.say(
+                    workload.stream().name() + ": " + workload.summary() + "; " + violations.size() + " violations");
+            violations.stream().limit(SHOWN_MAX).forEach(violation -> Progress.say("  " + violation));
+            hasPassed &= violations.isEmpty();
+        }
+        cluster.awaitHealthy();
+        return hasPassed;
+    }
 
-/** Each fault has its turn before any comes again. */
-private void inflictFaults() throws IOException {
-List<Fault> deck = new ArrayList<>(plan.faults());
-deck.removeIf(fault -> fault.cutsPower() && !cluster.canLosePower());
-if (deck.isEmpty()) { throw new IOException("None of " + plan.faults() + " is possible on this machine: choose other faults"); }
-recover();
-long end = System.nanoTime() + plan.duration().toNanos();
-for (int turn = 0; System.nanoTime() - end < 0; turn = (turn + 1) % deck.size()) {
-if (turn == 0) { Collections.shuffle(deck, random); }
-new Saboteur(cluster, ledger, new Random(random.nextLong()), tally).inflict(deck.get(turn));
-recover();
-}
-}
+    /** Each fault has its turn before any comes again. */
+    private void inflictFaults() throws IOException {
+        List<Fault> deck = new ArrayList<>(plan.faults());
+        deck.removeIf(fault -> fault.cutsPower() && !cluster.canLosePower());
+        if (deck.isEmpty()) {
+            throw new IOException("None of " + plan.faults() + " is possible on this machine: choose other faults");
+        }
+        recover();
+        long end = System.nanoTime() + plan.duration().toNanos();
+        for (int turn = 0; System.nanoTime() - end < 0; turn = (turn + 1) % deck.size()) {
+            if (turn == 0) {
+                Collections.shuffle(deck, random);
+            }
+            new Saboteur(cluster, ledger, new Random(random.nextLong()), tally).inflict(deck.get(turn));
+            recover();
+        }
+    }
 
-private void recover() {
-long begin = System.nanoTime();
-cluster.awaitHealthy();
-workloads.forEach(workload -> workload.stream().awaitWhole(cluster.names()));
-ledger.gaps().awaitNext();
-Progress.say("  whole after " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin) + " ms");
-Patience.pause(1_000 + random.nextInt(2_000));
-cluster.awaitHealthy();
-}
+    private void recover() {
+        long begin = System.nanoTime();
+        cluster.awaitHealthy();
+        workloads.forEach(workload -> workload.stream().awaitWhole(cluster.names()));
+        ledger.gaps().awaitNext();
+        Progress.say("  whole after " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin) + " ms");
+        Patience.pause(1_000 + random.nextInt(2_000));
+        cluster.awaitHealthy();
+    }
 }

@@ -1,6 +1,5 @@
 package dev.natsbroker.bench.faults;
 
-
 /**
  * One call on a key, and how it ended.
  *
@@ -10,11 +9,12 @@ package dev.natsbroker.bench.faults;
  */
 record KeyCall(Kind kind, long expected, String value, long revision, long beginNanos, long endNanos) {
 
-enum Kind {
-READ, WRITTEN,
-/** The key had another revision than the expected one. */
-REFUSED,
-/** A write that may take effect at any later time, or never. */
-IN_DOUBT
-}
+    enum Kind {
+        READ,
+        WRITTEN,
+        /** The key had another revision than the expected one. */
+        REFUSED,
+        /** A write that may take effect at any later time, or never. */
+        IN_DOUBT
+    }
 }

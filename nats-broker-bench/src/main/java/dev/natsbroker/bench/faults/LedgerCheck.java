@@ -1,31 +1,40 @@
 package dev.natsbroker.bench.faults;
 
-import java.util.List;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.HashSet;
-import java.util.Collections;
 
 /** Each replica has every acknowledged message once and at its sequence, nothing unsent, and the same as the others. */
 final class LedgerCheck {
-private LedgerCheck() {}
+    private LedgerCheck() {}
 
-static List<String> violations(Set<String> sent, List<Stored> acknowledged, Map<String, List<Stored>> replicas) {
-List<String> found = new ArrayList<>();
-String first = Collections.min(replicas.keySet());
-replicas.forEach((server, messages) -> {
-Set<Stored> held = new HashSet<>(messages);
-acknowledged.stream().filter(message -> !held.contains(message)).forEach(message -> found.add(server + " lacks the acknowledged " + show(message)));
-Set<String> seen = new HashSet<>();
-for (Stored message : messages) {
-if (!sent.contains(message.text())) { found.add(server + " has the unsent " + show(message)); }
-else if (!seen.add(message.text())) { found.add(server + " repeats " + show(message)); }
-}
-if (!messages.equals(replicas.get(first))) { found.add(server + " differs from " + first); }
-});
-return found;
-}
+    static List<String> violations(Set<String> sent, List<Stored> acknowledged, Map<String, List<Stored>> replicas) {
+        List<String> found = new ArrayList<>();
+        String first = Collections.min(replicas.keySet());
+        replicas.forEach((server, messages) -> {
+            Set<Stored> held = new HashSet<>(messages);
+            acknowledged.stream()
+                    .filter(message -> !held.contains(message))
+                    .forEach(message -> found.add(server + " lacks the acknowledged " + show(message)));
+            Set<String> seen = new HashSet<>();
+            for (Stored message : messages) {
+                if (!sent.contains(message.text())) {
+                    found.add(server + " has the unsent " + show(message));
+                } else if (!seen.add(message.text())) {
+                    found.add(server + " repeats " + show(message));
+                }
+            }
+            if (!messages.equals(replicas.get(first))) {
+                found.add(server + " differs from " + first);
+            }
+        });
+        return found;
+    }
 
-private static String show(Stored message) { return message.text().strip() + " at " + message.sequence(); }
+    private static String show(Stored message) {
+        return message.text().strip() + " at " + message.sequence();
+    }
 }

@@ -1,53 +1,70 @@
 package dev.natsbroker.bench.faults;
 
-import java.util.List;
-import java.util.ArrayList;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import tools.jackson.databind.JsonNode;
 
 /** A stream of the round, as an operator manages it. */
 record ManagedStream(Client client, String name, int replicas) {
 
-/** Creates it; {@code settings} are further members of its configuration. */
-static ManagedStream create(Client client, String name, int replicas, String settings) {
-Patience.retry("stream " + name, () -> client.call("STREAM.CREATE." + name, "{'name':'" + name + "','num_replicas':" + replicas + "," + settings + "}"));
-return new ManagedStream(client, name, replicas);
-}
+    /** Creates it; {@code settings} are further members of its configuration. */
+    static ManagedStream create(Client client, String name, int replicas, String settings) {
+        Patience.retry(
+                "stream " + name,
+                () -> client.call(
+                        "STREAM.CREATE." + name,
+                        "{'name':'" + name + "','num_replicas':" + replicas + "," + settings + "}"));
+        return new ManagedStream(client, name, replicas);
+    }
 
-JsonNode info() throws IOException { return client.call("STREAM.INFO." + name, ""); }
+    JsonNode info() throws IOException {
+        return client.call("STREAM.INFO." + name, "");
+    }
 
-String leader() throws IOException {
-String leader = info().path("cluster").path("leader").asString("");
-if (leader.isEmpty()) { throw new IOException(name + " has no leader"); }
-return leader;
-}
+    String leader() throws IOException {
+        String leader = info().path("cluster").path("leader").asString("");
+        if (leader.isEmpty()) {
+            throw new IOException(name + " has no leader");
+        }
+        return leader;
+    }
 
-/** Waits until it has as many current replicas as it should, all on these servers, and returns where. */
-List<String> awaitWhole(List<String> servers) {
-return Patience.retry("all replicas of " + name, () -> {
-JsonNode cluster = info().path("cluster");
-List<String> holders = new ArrayList<>(List.of(cluster.path("leader").asString("")));
-cluster.path("replicas").forEach(peer -> holders.add(peer.path("current").asBoolean(false) ? peer.path("name").asString() : ""));
-if (holders.size() != replicas || !servers.containsAll(holders)) { throw new IOException("it has " + cluster); }
-return holders;
-});
-}
+    /** Waits until it has as many current replicas as it should, all on these servers, and returns where. */
+    List<String> awaitWhole(List<String> servers) {
+        return Patience.retry("all replicas of " + name, () -> {
+            JsonNode cluster = info().path("cluster");
+            List<String> holders =
+                    new ArrayList<>(List.of(cluster.path("leader").asString("")));
+            cluster.path("replicas")
+                    .forEach(peer -> holders.add(
+                            peer.path("current").asBoolean(false)
+                                    ? peer.path("name").asString()
+                                    : ""));
+            if (holders.size() != replicas || !servers.containsAll(holders)) {
+                throw new IOException("it has " + cluster);
+            }
+            return holders;
+        });
+    }
 
-/** Makes a server the leader, which answers from its own replica, and reads; again if it has lost the lead meanwhile. */
-<T> T readFrom(String server, Patience.Attempt<T> read) {
-return Patience.retry(name + " as " + server + " has it", () -> {
-if (!leader().equals(server)) {
-client.call("STREAM.LEADER.STEPDOWN." + name, "{'placement':{'preferred':'" + server + "'}}");
-requireLeader(server);
-}
-T result = read.run();
-requireLeader(server);
-return result;
-});
-}
+    /** Makes a server the leader, which answers from its own replica, and reads; again if it has lost the lead meanwhile. */
+    <T> T readFrom(String server, Patience.Attempt<T> read) {
+        return Patience.retry(name + " as " + server + " has it", () -> {
+            if (!leader().equals(server)) {
+                client.call("STREAM.LEADER.STEPDOWN." + name, "{'placement':{'preferred':'" + server + "'}}");
+                requireLeader(server);
+            }
+            T result = read.run();
+            requireLeader(server);
+            return result;
+        });
+    }
 
-private void requireLeader(String server) throws IOException {
-String leader = leader();
-if (!leader.equals(server)) { throw new IOException(leader + " leads"); }
-}
+    private void requireLeader(String server) throws IOException {
+        String leader = leader();
+        if (!leader.equals(server)) {
+            throw new IOException(leader + " leads");
+        }
+    }
 }

@@ -1,33 +1,44 @@
 package dev.natsbroker.bench.faults;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.io.IOException;
 
 /** Repeats a step for each client, on a thread of its own. Thread-safe. */
 final class Repeater {
 
-/** Fails if the cluster does not answer, which is expected. */
-interface Step { void take(Client client) throws IOException; }
+    /** Fails if the cluster does not answer, which is expected. */
+    interface Step {
+        void take(Client client) throws IOException;
+    }
 
-private final List<CompletableFuture<Void>> threads = new CopyOnWriteArrayList<>();
-private volatile boolean isStopped;
+    private final List<CompletableFuture<Void>> threads = new CopyOnWriteArrayList<>();
+    private volatile boolean isStopped;
 
-/** Begins, with at most {@code perSecond} steps of all clients together. */
-void start(List<Client> clients, int perSecond, Step step) {
-long pauseMillis = 1000L * clients.size() / perSecond;
-for (Client client : clients) {
-threads.add(CompletableFuture.runAsync(() -> repeat(client, step, pauseMillis), task -> new Thread(task).start()));
-}
-}
+    /** Begins, with at most {@code perSecond} steps of all clients together. */
+    void start(List<Client> clients, int perSecond, Step step) {
+        long pauseMillis = 1000L * clients.size() / perSecond;
+        for (Client client : clients) {
+            threads.add(CompletableFuture.runAsync(
+                    () -> repeat(client, step, pauseMillis), task -> new Thread(task).start()));
+        }
+    }
 
-private void repeat(Client client, Step step, long pauseMillis) {
-while (!isStopped) {
-try { step.take(client); Patience.pause(pauseMillis); } catch (IOException unanswered) { Patience.pause(2 * pauseMillis); }
-}
-}
+    private void repeat(Client client, Step step, long pauseMillis) {
+        while (!isStopped) {
+            try {
+                step.take(client);
+                Patience.pause(pauseMillis);
+            } catch (IOException unanswered) {
+                Patience.pause(2 * pauseMillis);
+            }
+        }
+    }
 
-/** Waits for the last steps, and fails if a thread has. */
-void stop() { isStopped = true; threads.forEach(CompletableFuture::join); }
+    /** Waits for the last steps, and fails if a thread has. */
+    void stop() {
+        isStopped = true;
+        threads.forEach(CompletableFuture::join);
+    }
 }

@@ -1,126 +1,167 @@
 package dev.natsbroker.bench.faults;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Random;
-import java.util.Collections;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
 import tools.jackson.databind.JsonNode;
 
 /** Inflicts one fault, lets it last some seconds, and takes it back. Owned by the main thread. */
 final class Saboteur {
-private static final int NOT_A_MEMBER = 10044;
+    private static final int NOT_A_MEMBER = 10044;
 
-private final Cluster cluster;
-private final Random random;
-private final Server leader;
-/** All servers, those to be hit first. The leader is the first more often than not. */
-private final List<Server> victims;
-private final AckGaps gaps;
-private final Tally tally;
+    private final Cluster cluster;
+    private final Random random;
+    private final Server leader;
+    /** All servers, those to be hit first. The leader is the first more often than not. */
+    private final List<Server> victims;
 
-Saboteur(Cluster cluster, LedgerLoad ledger, Random random, Tally tally) {
-this.cluster = cluster; this.random = random; this.gaps = ledger.gaps(); this.tally = tally;
-this.leader = cluster.named(Patience.retry("a leader", ledger.stream()::leader));
-this.victims = new ArrayList<>(cluster.servers());
-Collections.shuffle(victims, random);
-if (random.nextBoolean()) { Collections.swap(victims, 0, victims.indexOf(leader)); }
-}
+    private final AckGaps gaps;
+    private final Tally tally;
 
-void inflict(Fault fault) throws IOException {
-Progress.say(fault + ", while " + leader + " leads");
-tally.count(fault);
-int half = victims.size() / 2;
-List<Server> minority = victims.subList(0, half);
-List<Server> majority = victims.subList(half, victims.size());
-switch (fault) {
-case KILL_LEADER -> killLeader();
-case KILL_MAJORITY -> crash(majority);
-case KILL_ALL -> crash(victims);
-case PAUSE -> pause(minority);
-case HALVES -> part(minority, majority);
-case ONE_WAY -> { if (random.nextBoolean()) { silence(minority, majority); } else { silence(majority, minority); } }
-case BRIDGE -> part(minority, majority.subList(1, majority.size()));
-case FULL_DISK -> fillDisk(victims.get(0));
-case DAMAGED_FILES -> damageFiles(victims.get(0));
-case EMPTY_DISK -> emptyDisk(victims.get(0));
-case REPLACED_SERVER -> replace(victims.get(0), victims.get(1));
-case ROLLING_RESTART -> restartInTurn();
-case POWER_CUT_ONE -> cutPower(victims.subList(0, 1));
-case POWER_CUT_ALL -> cutPower(victims);
-}
-}
+    Saboteur(Cluster cluster, LedgerLoad ledger, Random random, Tally tally) {
+        this.cluster = cluster;
+        this.random = random;
+        this.gaps = ledger.gaps();
+        this.tally = tally;
+        this.leader = cluster.named(Patience.retry("a leader", ledger.stream()::leader));
+        this.victims = new ArrayList<>(cluster.servers());
+        Collections.shuffle(victims, random);
+        if (random.nextBoolean()) {
+            Collections.swap(victims, 0, victims.indexOf(leader));
+        }
+    }
 
-/** From less than an election takes to many times that. */
-private void last() { Patience.pause(500 + random.nextInt(7_500)); }
+    void inflict(Fault fault) throws IOException {
+        Progress.say(fault + ", while " + leader + " leads");
+        tally.count(fault);
+        int half = victims.size() / 2;
+        List<Server> minority = victims.subList(0, half);
+        List<Server> majority = victims.subList(half, victims.size());
+        switch (fault) {
+            case KILL_LEADER -> killLeader();
+            case KILL_MAJORITY -> crash(majority);
+            case KILL_ALL -> crash(victims);
+            case PAUSE -> pause(minority);
+            case HALVES -> part(minority, majority);
+            case ONE_WAY -> {
+                if (random.nextBoolean()) {
+                    silence(minority, majority);
+                } else {
+                    silence(majority, minority);
+                }
+            }
+            case BRIDGE -> part(minority, majority.subList(1, majority.size()));
+            case FULL_DISK -> fillDisk(victims.get(0));
+            case DAMAGED_FILES -> damageFiles(victims.get(0));
+            case EMPTY_DISK -> emptyDisk(victims.get(0));
+            case REPLACED_SERVER -> replace(victims.get(0), victims.get(1));
+            case ROLLING_RESTART -> restartInTurn();
+            case POWER_CUT_ONE -> cutPower(victims.subList(0, 1));
+            case POWER_CUT_ALL -> cutPower(victims);
+        }
+    }
 
-private static void end(String signal, List<Server> servers) throws IOException {
-Progress.say("  SIG" + signal + " for " + servers);
-Server.signal(signal, servers);
-servers.forEach(Server::awaitEnd);
-}
+    /** From less than an election takes to many times that. */
+    private void last() {
+        Patience.pause(500 + random.nextInt(7_500));
+    }
 
-private static void start(List<Server> servers) throws IOException { for (Server server : servers) { server.start(); } }
+    private static void end(String signal, List<Server> servers) throws IOException {
+        Progress.say("  SIG" + signal + " for " + servers);
+        Server.signal(signal, servers);
+        servers.forEach(Server::awaitEnd);
+    }
 
-private void killLeader() throws IOException {
-gaps.awaitNext();
-end("KILL", List.of(leader));
-last();
-long gap = gaps.awaitNext();
-Progress.say("  no acknowledgement for " + gap + " ms");
-tally.gap(gap);
-leader.start();
-}
+    private static void start(List<Server> servers) throws IOException {
+        for (Server server : servers) {
+            server.start();
+        }
+    }
 
-private void crash(List<Server> servers) throws IOException { end("KILL", servers); last(); start(servers); }
+    private void killLeader() throws IOException {
+        gaps.awaitNext();
+        end("KILL", List.of(leader));
+        last();
+        long gap = gaps.awaitNext();
+        Progress.say("  no acknowledgement for " + gap + " ms");
+        tally.gap(gap);
+        leader.start();
+    }
 
-private void pause(List<Server> servers) throws IOException {
-Progress.say("  SIGSTOP for " + servers);
-Server.signal("STOP", servers); last(); Server.signal("CONT", servers);
-}
+    private void crash(List<Server> servers) throws IOException {
+        end("KILL", servers);
+        last();
+        start(servers);
+    }
 
-private void part(List<Server> some, List<Server> others) throws IOException { cluster.network().drop(others, some); silence(some, others); }
+    private void pause(List<Server> servers) throws IOException {
+        Progress.say("  SIGSTOP for " + servers);
+        Server.signal("STOP", servers);
+        last();
+        Server.signal("CONT", servers);
+    }
 
-private void silence(List<Server> senders, List<Server> receivers) throws IOException {
-Progress.say("  " + senders + " do not reach " + receivers);
-cluster.network().drop(senders, receivers); last(); cluster.network().heal();
-}
+    private void part(List<Server> some, List<Server> others) throws IOException {
+        cluster.network().drop(others, some);
+        silence(some, others);
+    }
 
-private void fillDisk(Server server) throws IOException {
-Progress.say("  no space on " + server);
-server.volume().fill(); last(); server.volume().makeRoom();
-}
+    private void silence(List<Server> senders, List<Server> receivers) throws IOException {
+        Progress.say("  " + senders + " do not reach " + receivers);
+        cluster.network().drop(senders, receivers);
+        last();
+        cluster.network().heal();
+    }
 
-/** After a stop in order the messages are in the files of the streams, after a kill in the log. */
-private void damageFiles(Server server) throws IOException {
-end(random.nextBoolean() ? "KILL" : "TERM", List.of(server));
-FileDamage.inflict(server.volume().store(), random).forEach(damage -> Progress.say("  " + damage));
-server.start();
-}
+    private void fillDisk(Server server) throws IOException {
+        Progress.say("  no space on " + server);
+        server.volume().fill();
+        last();
+        server.volume().makeRoom();
+    }
 
-private static void emptyDisk(Server server) throws IOException { end("KILL", List.of(server)); server.volume().empty(); server.start(); }
+    /** After a stop in order the messages are in the files of the streams, after a kill in the log. */
+    private void damageFiles(Server server) throws IOException {
+        end(random.nextBoolean() ? "KILL" : "TERM", List.of(server));
+        FileDamage.inflict(server.volume().store(), random).forEach(damage -> Progress.say("  " + damage));
+        server.start();
+    }
 
-private static void replace(Server server, Server other) throws IOException {
-String old = server.name();
-end("KILL", List.of(server));
-server.volume().empty();
-server.rename();
-server.start();
-try (Client operator = Client.of(other, "sys")) {
-Patience.retry("the removal of " + old, () -> {
-JsonNode answer = Client.await(operator.ask("SERVER.REMOVE", "{'peer':'" + old + "'}"));
-return Client.errorOf(answer) == NOT_A_MEMBER ? answer : Client.accepted(answer);
-});
-}
-}
+    private static void emptyDisk(Server server) throws IOException {
+        end("KILL", List.of(server));
+        server.volume().empty();
+        server.start();
+    }
 
-private void restartInTurn() throws IOException {
-for (Server server : victims) { end("USR2", List.of(server)); server.start(); cluster.awaitHealthy(); }
-}
+    private static void replace(Server server, Server other) throws IOException {
+        String old = server.name();
+        end("KILL", List.of(server));
+        server.volume().empty();
+        server.rename();
+        server.start();
+        try (Client operator = Client.of(other, "sys")) {
+            Patience.retry("the removal of " + old, () -> {
+                JsonNode answer = Client.await(operator.ask("SERVER.REMOVE", "{'peer':'" + old + "'}"));
+                return Client.errorOf(answer) == NOT_A_MEMBER ? answer : Client.accepted(answer);
+            });
+        }
+    }
 
-private void cutPower(List<Server> servers) throws IOException {
-end("KILL", servers);
-for (Server server : servers) { tally.powerCut(server.cutPower()); }
-start(servers);
-}
+    private void restartInTurn() throws IOException {
+        for (Server server : victims) {
+            end("USR2", List.of(server));
+            server.start();
+            cluster.awaitHealthy();
+        }
+    }
+
+    private void cutPower(List<Server> servers) throws IOException {
+        end("KILL", servers);
+        for (Server server : servers) {
+            tally.powerCut(server.cutPower());
+        }
+        start(servers);
+    }
 }

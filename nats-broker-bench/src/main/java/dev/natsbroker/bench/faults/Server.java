@@ -1,23 +1,24 @@
 package dev.natsbroker.bench.faults;
 
-import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
-import java.util.stream.IntStream;
-import java.util.stream.Collectors;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.net.URI;
 import java.net.HttpURLConnection;
-import org.jspecify.annotations.Nullable;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The server process on one host of the {@link Network}. Owned by the main thread. */
 final class Server {
-private static final String CONFIGURATION = """
+    private static final String CONFIGURATION = """
             server_name: %s
             listen: "%2$s:4222"
             http: "%2$s:8222"
@@ -31,76 +32,114 @@ private static final String CONFIGURATION = """
             }
             system_account: SYS
             """;
-/** A server tells a loss of power from a crash by the boot id, so it sees one of its own. */
-private static final String START = "mount --bind \"$1\" /proc/sys/kernel/random/boot_id && exec \"$2\" -c \"$3\"";
+    /** A server tells a loss of power from a crash by the boot id, so it sees one of its own. */
+    private static final String START = "mount --bind \"$1\" /proc/sys/kernel/random/boot_id && exec \"$2\" -c \"$3\"";
 
-private final int host;
-private final Network network;
-private final Volume volume;
-private final Path launcher;
-private final Path folder;
-private int generation = 1;
-private UUID boot = UUID.randomUUID();
-private @Nullable Process process;
+    private final int host;
+    private final Network network;
+    private final Volume volume;
+    private final Path launcher;
+    private final Path folder;
+    private int generation = 1;
+    private UUID boot = UUID.randomUUID();
+    private @Nullable Process process;
 
-Server(int host, Network network, Volume volume, Path launcher, Path folder) {
-this.host = host; this.network = network; this.volume = volume; this.launcher = launcher; this.folder = folder;
-}
+    Server(int host, Network network, Volume volume, Path launcher, Path folder) {
+        this.host = host;
+        this.network = network;
+        this.volume = volume;
+        this.launcher = launcher;
+        this.folder = folder;
+    }
 
-int host() { return host; }
+    int host() {
+        return host;
+    }
 
-String address() { return Network.addressOf(host); }
+    String address() {
+        return Network.addressOf(host);
+    }
 
-Volume volume() { return volume; }
+    Volume volume() {
+        return volume;
+    }
 
-String name() { return "s" + host + "-" + generation; }
+    String name() {
+        return "s" + host + "-" + generation;
+    }
 
-/** From its next start on it is another member. */
-void rename() { generation++; }
+    /** From its next start on it is another member. */
+    void rename() {
+        generation++;
+    }
 
-Path file(String ending) { return folder.resolve("s" + host + "." + ending); }
+    Path file(String ending) {
+        return folder.resolve("s" + host + "." + ending);
+    }
 
-void start() throws IOException {
-String routes = IntStream.rangeClosed(1, network.hosts()).mapToObj(each -> "\"nats://" + Network.addressOf(each) + ":6222\"").collect(Collectors.joining(", "));
-Files.writeString(file("conf"), CONFIGURATION.formatted(name(), address(), volume.store(), routes));
-Files.writeString(file("boot"), boot + "\n");
-ProcessBuilder builder = new ProcessBuilder("ip", "netns", "exec", Network.namespaceOf(host), "sh", "-c", START, "sh");
-Stream.of(file("boot"), launcher, file("conf")).forEach(path -> builder.command().add(path.toString()));
-builder.environment().putIfAbsent("NATS_SERVER_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Xmx512m");
-process = builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(file("log").toFile())).start();
-}
+    void start() throws IOException {
+        String routes = IntStream.rangeClosed(1, network.hosts())
+                .mapToObj(each -> "\"nats://" + Network.addressOf(each) + ":6222\"")
+                .collect(Collectors.joining(", "));
+        Files.writeString(file("conf"), CONFIGURATION.formatted(name(), address(), volume.store(), routes));
+        Files.writeString(file("boot"), boot + "\n");
+        ProcessBuilder builder =
+                new ProcessBuilder("ip", "netns", "exec", Network.namespaceOf(host), "sh", "-c", START, "sh");
+        Stream.of(file("boot"), launcher, file("conf"))
+                .forEach(path -> builder.command().add(path.toString()));
+        builder.environment().putIfAbsent("NATS_SERVER_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Xmx512m");
+        process = builder.redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(file("log").toFile()))
+                .start();
+    }
 
-/** Signals by one command, so that all are hit in the same moment. */
-static void signal(String signal, List<Server> servers) throws IOException {
-servers.forEach(Server::requireRunning);
-String pids = servers.stream().map(server -> " " + server.process().pid()).collect(Collectors.joining());
-Command.run("sh -c", "kill -s " + signal + pids);
-}
+    /** Signals by one command, so that all are hit in the same moment. */
+    static void signal(String signal, List<Server> servers) throws IOException {
+        servers.forEach(Server::requireRunning);
+        String pids =
+                servers.stream().map(server -> " " + server.process().pid()).collect(Collectors.joining());
+        Command.run("sh -c", "kill -s " + signal + pids);
+    }
 
-private Process process() { return Objects.requireNonNull(process, "The server was never started"); }
+    private Process process() {
+        return Objects.requireNonNull(process, "The server was never started");
+    }
 
-void requireRunning() {
-if (!process().isAlive()) { throw new IllegalStateException("Server " + this + " has ended by itself with status " + process().exitValue() + ": see " + file("log")); }
-}
+    void requireRunning() {
+        if (!process().isAlive()) {
+            throw new IllegalStateException("Server " + this + " has ended by itself with status "
+                    + process().exitValue() + ": see " + file("log"));
+        }
+    }
 
-void awaitEnd() { Patience.await("the end of " + this, () -> !process().isAlive()); }
+    void awaitEnd() {
+        Patience.await("the end of " + this, () -> !process().isAlive());
+    }
 
-/** See {@link Volume#cutPower}; the process has ended. */
-boolean cutPower() throws IOException { boot = UUID.randomUUID(); return volume.cutPower(); }
+    /** See {@link Volume#cutPower}; the process has ended. */
+    boolean cutPower() throws IOException {
+        boot = UUID.randomUUID();
+        return volume.cutPower();
+    }
 
-/** A page of the monitoring port; fails unless its status is 200. */
-String page(String path) throws IOException {
-HttpURLConnection http = (HttpURLConnection) URI.create("http://" + address() + ":8222" + path).toURL().openConnection();
-http.setConnectTimeout(10_000);
-http.setReadTimeout(10_000);
-boolean isOk = http.getResponseCode() == HttpURLConnection.HTTP_OK;
-try (InputStream body = isOk ? http.getInputStream() : http.getErrorStream()) {
-String text = body == null ? "" : new String(body.readAllBytes(), UTF_8);
-if (!isOk) { throw new IOException(path + " of " + this + " says " + text); }
-return text;
-}
-}
+    /** A page of the monitoring port; fails unless its status is 200. */
+    String page(String path) throws IOException {
+        HttpURLConnection http = (HttpURLConnection)
+                URI.create("http://" + address() + ":8222" + path).toURL().openConnection();
+        http.setConnectTimeout(10_000);
+        http.setReadTimeout(10_000);
+        boolean isOk = http.getResponseCode() == HttpURLConnection.HTTP_OK;
+        try (InputStream body = isOk ? http.getInputStream() : http.getErrorStream()) {
+            String text = body == null ? "" : new String(body.readAllBytes(), UTF_8);
+            if (!isOk) {
+                throw new IOException(path + " of " + this + " says " + text);
+            }
+            return text;
+        }
+    }
 
-@Override
-public String toString() { return name(); }
+    @Override
+    public String toString() {
+        return name();
+    }
 }

@@ -1,11 +1,11 @@
 package dev.natsbroker.bench.faults;
 
-import java.util.Objects;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.nio.file.Files;
-import org.jspecify.annotations.Nullable;
+import java.nio.file.Path;
+import java.util.Objects;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The disk of one server.
@@ -15,54 +15,64 @@ import java.util.UUID;
  */
 record Volume(Path root, @Nullable Path image) {
 
-/** An ext4 if the machine can cut its power, else a tmpfs. */
-static Volume make(Path root, Path image, long bytes) throws IOException {
-Files.createDirectories(root);
-try {
-Command.run("truncate -s", bytes, image);
-Command.run("mkfs.ext4 -q -b 4096 -m 0", image);
-Volume ext4 = new Volume(root, image);
-ext4.mount();
-ext4.cutPower();
-return ext4;
-} catch (IOException e) {
-Progress.say("No power cuts, and a tmpfs as disk: " + e.getMessage());
-Command.run("mount -t tmpfs -o size=" + bytes + " tmpfs", root);
-return new Volume(root, null);
-}
-}
+    /** An ext4 if the machine can cut its power, else a tmpfs. */
+    static Volume make(Path root, Path image, long bytes) throws IOException {
+        Files.createDirectories(root);
+        try {
+            Command.run("truncate -s", bytes, image);
+            Command.run("mkfs.ext4 -q -b 4096 -m 0", image);
+            Volume ext4 = new Volume(root, image);
+            ext4.mount();
+            ext4.cutPower();
+            return ext4;
+        } catch (IOException e) {
+            Progress.say("No power cuts, and a tmpfs as disk: " + e.getMessage());
+            Command.run("mount -t tmpfs -o size=" + bytes + " tmpfs", root);
+            return new Volume(root, null);
+        }
+    }
 
-/** The long interval keeps the journal from saving what nobody has synced. */
-private void mount() throws IOException { Command.run("mount -o loop,commit=600", Objects.requireNonNull(image), root); }
+    /** The long interval keeps the journal from saving what nobody has synced. */
+    private void mount() throws IOException {
+        Command.run("mount -o loop,commit=600", Objects.requireNonNull(image), root);
+    }
 
-Path store() { return root.resolve("store"); }
+    Path store() {
+        return root.resolve("store");
+    }
 
-/** Stops the file system without writing its cache or its journal, and mounts it again. Returns whether an unsynced file was lost by that. */
-boolean cutPower() throws IOException {
-// The shutdown hits whichever file system holds the path.
-if (Files.getFileStore(root).equals(Files.getFileStore(root.resolve("..")))) {
-throw new IOException("Cannot cut the power of " + root + ": its image is not mounted");
-}
-Path witness = Files.writeString(root.resolve("unsynced-" + UUID.randomUUID()), "not synced");
-Command.run("xfs_io -x -c shutdown", root);
-Command.run("umount", root);
-mount();
-return !Files.exists(witness) || Files.size(witness) == 0;
-}
+    /** Stops the file system without writing its cache or its journal, and mounts it again. Returns whether an unsynced file was lost by that. */
+    boolean cutPower() throws IOException {
+        // The shutdown hits whichever file system holds the path.
+        if (Files.getFileStore(root).equals(Files.getFileStore(root.resolve("..")))) {
+            throw new IOException("Cannot cut the power of " + root + ": its image is not mounted");
+        }
+        Path witness = Files.writeString(root.resolve("unsynced-" + UUID.randomUUID()), "not synced");
+        Command.run("xfs_io -x -c shutdown", root);
+        Command.run("umount", root);
+        mount();
+        return !Files.exists(witness) || Files.size(witness) == 0;
+    }
 
-/** Takes all space that is left. */
-void fill() throws IOException {
-long taken = 0;
-long piece = 256 << 20;
-while (piece >= 4096) {
-try {
-Command.run("fallocate -o " + taken + " -l " + piece, root.resolve("filler"));
-taken += piece;
-} catch (IOException full) { piece /= 16; }
-}
-}
+    /** Takes all space that is left. */
+    void fill() throws IOException {
+        long taken = 0;
+        long piece = 256 << 20;
+        while (piece >= 4096) {
+            try {
+                Command.run("fallocate -o " + taken + " -l " + piece, root.resolve("filler"));
+                taken += piece;
+            } catch (IOException full) {
+                piece /= 16;
+            }
+        }
+    }
 
-void makeRoom() throws IOException { Files.delete(root.resolve("filler")); }
+    void makeRoom() throws IOException {
+        Files.delete(root.resolve("filler"));
+    }
 
-void empty() throws IOException { Command.run("rm -r", store()); }
+    void empty() throws IOException {
+        Command.run("rm -r", store());
+    }
 }
