@@ -41,15 +41,10 @@
       <groupId>software.pando.crypto</groupId>
       <artifactId>salty-coffee</artifactId>
     </dependency>
-    <!-- Only a server with JetStream in a cluster loads Ratis, which does not start without its metrics. -->
+    <!-- Only a server with JetStream in a cluster loads Ratis. -->
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-metrics-default</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <!-- Only BrokerMeters needs it: whoever has a meter registry has the library, too. -->
     <dependency>

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogStore implements AutoCloseable {
     private static final int RECENT_BYTES = 4 << 20;
+    private static final int RELEASED_BYTES = 128 << 10;
 
     private interface Change {
         void make() throws IOException;
@@ -32,6 +33,7 @@ public final class LogStore implements AutoCloseable {
     private final ReentrantLock endLock = new ReentrantLock();
     private volatile MemberNote note;
     private volatile long durable;
+    private volatile long released = -1;
     private volatile @Nullable IOException refusal;
 
     LogStore(LogDirectory directory, MemberNote note, Outline found, Segments segments, SyncedMark synced) {
@@ -88,8 +90,14 @@ public final class LogStore implements AutoCloseable {
                 durable = entries.get(entries.size() - 1).index();
                 synced.write(durable);
                 recent.shrink(RECENT_BYTES, durable);
+                recent.shrink(RELEASED_BYTES, Math.min(released, durable));
             }
         });
+    }
+
+    /** Nobody is expected to read up to {@code index} again: in memory these entries would only be copied by the garbage collector. */
+    public void release(long index) {
+        released = index;
     }
 
     /** Makes it durable how far the log is synced, and frees the memory of a log that is idle. */

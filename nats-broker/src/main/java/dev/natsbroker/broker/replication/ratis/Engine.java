@@ -94,10 +94,8 @@ final class Engine {
         internals.use(log, scratch);
         outline.members().values().forEach(internals::knowMembers);
         internals.allowElections(false);
-        internals.answerWithoutThread();
         syncer.start();
-        server.start();
-        internals.voteInAnyCase();
+        internals.start();
         stopListening = seat.host.network().listen(seat.topic, new Reception(this));
         execute(this::tick);
     }

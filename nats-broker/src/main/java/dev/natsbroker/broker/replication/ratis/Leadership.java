@@ -105,10 +105,13 @@ final class Leadership {
 
     private void tell(long committed) {
         willTell.set(false);
+        long everywhere = committed;
         for (Feed feed : feeds) {
             feed.sendEntries();
             feed.tellCommitted(committed);
+            everywhere = Math.min(everywhere, feed.matched());
         }
+        engine.store.release(everywhere);
         if (events.committed() > committed && !feeds.isEmpty()) {
             tellSoon();
         }

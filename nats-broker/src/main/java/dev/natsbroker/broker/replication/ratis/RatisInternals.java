@@ -2,17 +2,24 @@ package dev.natsbroker.broker.replication.ratis;
 
 import dev.natsbroker.broker.replication.log.Entry;
 import dev.natsbroker.broker.runtime.ForeignLock;
+import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.management.ObjectName;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.util.JvmPauseMonitor;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +35,9 @@ final class RatisInternals {
     private static final Field ROLE_OF_SERVER = field(SERVER, "role");
     private static final Field EXECUTOR = field(SERVER, "serverExecutor");
     private static final Field LEADER = field("server.impl.RoleInfo", "leaderState");
+    private static final Field BEAN = field(SERVER, "jmxAdapter");
+    private static final Field BEAN_NAME = field("util.JmxRegister", "registeredName");
+    private static final Field PAUSE_MONITOR = field("server.impl.RaftServerProxy", "pauseMonitor");
     private static final Field LOG = field(STATE, "log");
     private static final Field STORAGE = field(STATE, "raftStorage");
     private static final Field MEMOIZED = field("util.MemoizedBase", "value");
@@ -50,11 +60,26 @@ final class RatisInternals {
     /** Before the start: Ratis makes its log and storage when it first needs them, and finds them made. */
     void use(RaftLog log, RaftStorage storage) {
         Object state = get(STATE_OF_SERVER, division);
+        set(MEMOIZED, get(LOG, state), log);
+        set(MEMOIZED, get(STORAGE, state), storage);
+    }
+
+    /** Starts Ratis without its JMX bean, for which the JVM would set up all of its own, and without its thread that looks for pauses. */
+    void start() throws IOException {
+        answerWithoutThread();
+        set(BEAN_NAME, get(BEAN, division), ObjectName.WILDCARD);
+        division.getRaftServer().start();
+        set(BEAN_NAME, get(BEAN, division), null);
+        ((JvmPauseMonitor) get(PAUSE_MONITOR, division.getRaftServer())).stop();
+        voteInAnyCase();
+    }
+
+    /** What the server would pass on to its only group. */
+    CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) {
         try {
-            MEMOIZED.set(get(LOG, state), log);
-            MEMOIZED.set(get(STORAGE, state), storage);
-        } catch (IllegalAccessException e) {
-            throw unfit(e);
+            return ((RaftServerAsynchronousProtocol) division).appendEntriesAsync(request);
+        } catch (IOException refused) {
+            return CompletableFuture.failedFuture(refused);
         }
     }
 
@@ -64,14 +89,14 @@ final class RatisInternals {
     }
 
     /** Ratis lets a member that starts in the middle of its own admission or removal wait for a leader, whose election may need its vote. */
-    void voteInAnyCase() {
+    private void voteInAnyCase() {
         if (division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING) {
             call(START_AS_PEER, division, RaftPeerRole.FOLLOWER);
         }
     }
 
     /** Ratis would wake a thread of a pool for each answer to the leader. A pool that is shut down leaves that to its handler. */
-    void answerWithoutThread() {
+    private void answerWithoutThread() {
         ThreadPoolExecutor pool = (ThreadPoolExecutor) get(EXECUTOR, division);
         pool.setRejectedExecutionHandler((task, unused) -> task.run());
         pool.shutdown();
@@ -129,6 +154,14 @@ final class RatisInternals {
     private static Object get(Field field, Object owner) {
         try {
             return field.get(owner);
+        } catch (IllegalAccessException e) {
+            throw unfit(e);
+        }
+    }
+
+    private static void set(Field field, Object owner, @Nullable Object value) {
+        try {
+            field.set(owner, value);
         } catch (IllegalAccessException e) {
             throw unfit(e);
         }

@@ -23,7 +23,6 @@ final class RatisSettings {
 
     private static final int SILENT_NEWCOMER_TICKS = 50;
     private static final int NEWCOMER_LAG_MAX = 64;
-    private static final TimeDuration NEVER = TimeDuration.valueOf(10_000, TimeUnit.DAYS);
 
     private RatisSettings() {}
 
@@ -37,7 +36,6 @@ final class RatisSettings {
         RaftServerConfigKeys.setStagingTimeout(properties, ticks(tuning, SILENT_NEWCOMER_TICKS));
         RaftServerConfigKeys.setStagingCatchupGap(properties, NEWCOMER_LAG_MAX);
         RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, true); // one of two is replaced
-        RaftServerConfigKeys.setCloseThreshold(properties, NEVER); // a process that was paused goes on
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false); // would be a second sync for each commit
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false); // one thread appends
         return properties;

@@ -35,9 +35,13 @@ final class Reception implements PeerNetwork.Receiver {
                 dispatch(packet.kind(), packet.from(), packet.body());
             }
         } catch (IOException | RuntimeException e) {
-            seat.warnRarely("dropped a message of server '" + server + "' (" + e
-                    + "). Check that all servers run the same version");
+            dropped(server, e);
         }
+    }
+
+    private void dropped(String server, Throwable e) {
+        seat.warnRarely("dropped a message of server '" + server + "' (" + e
+                + "). Check that all servers run the same version");
     }
 
     private void dispatch(Packet.Kind kind, RaftPeerId from, ByteBuffer body) throws IOException {
@@ -83,12 +87,16 @@ final class Reception implements PeerNetwork.Receiver {
             engine.elections.heardLeader();
         }
         long committed = seat.events.committed(); // later it might be that of a later leader's log
-        engine.server
-                .appendEntriesAsync(request.toProto(engine.wire.address(leader, engine.wire.self())))
-                .thenAccept(reply -> {
-                    Appended answer = Appended.of(
-                            request, reply, committed, seat.checkpoint().index());
-                    engine.wire.send(Packet.Kind.APPENDED, leader, Appended.BYTES, answer::write);
+        engine.internals
+                .append(request.toProto(engine.wire.address(leader, engine.wire.self())))
+                .whenComplete((reply, failure) -> {
+                    if (failure == null) {
+                        Appended answer = Appended.of(
+                                request, reply, committed, seat.checkpoint().index());
+                        engine.wire.send(Packet.Kind.APPENDED, leader, Appended.BYTES, answer::write);
+                    } else if (failure instanceof IOException && engine.isRunning()) {
+                        dropped(Peers.serverOf(leader), failure);
+                    }
                 });
     }
 

@@ -52,6 +52,7 @@ final class Replica implements ReplicatedLog {
         if (store == null || after.index() >= committed) {
             return CompletableFuture.completedFuture(new CommittedBlocks(List.of(), after));
         }
+        store.release(after.index());
         CompletableFuture<CommittedBlocks> piece = new CompletableFuture<>();
         read(store::recent, after, committed, bytesMax, piece);
         if (!piece.isDone()) {
