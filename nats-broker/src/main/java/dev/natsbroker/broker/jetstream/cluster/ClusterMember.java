@@ -152,6 +152,12 @@ public final class ClusterMember implements MetaGroup.Listener {
         heartbeat.run();
     }
 
+    /** A heartbeat has entered the roster. */
+    void heard() {
+        upkeep.enterServers();
+        groups.noteLeaders();
+    }
+
     /** Called about once a second. */
     void review(boolean isLeaving) {
         upkeep.review();

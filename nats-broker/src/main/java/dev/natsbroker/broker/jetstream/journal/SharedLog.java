@@ -21,6 +21,11 @@ public interface SharedLog extends CommandLog {
     /** Whether publishers should be slowed down, because the log or its checkpoints do not keep up. */
     boolean isOverloaded();
 
+    /** Whether it is sure that no other server has taken over the log. If not, it is worth asking again once {@link #position} is durable. */
+    default boolean claimLease() {
+        return true;
+    }
+
     /** Includes {@code asset} in checkpoints. */
     void register(JournaledAsset asset);
 

@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.account.Account;
-import dev.natsbroker.broker.account.AccountPublishers;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.config.LimitOptions;
@@ -22,10 +21,9 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
-import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.Subscription;
-import dev.natsbroker.broker.routing.RoutedPublisher;
 import dev.natsbroker.broker.routing.Router;
+import dev.natsbroker.broker.routing.RouterPublishers;
 import dev.natsbroker.broker.runtime.ManualClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
@@ -97,9 +95,9 @@ final class EngineLife implements AutoCloseable {
         Random random = new Random(seed);
         int threads = shape.lanes() + 2;
         this.clientRouter = new Router(new DeliveryBatch(threads - 1, () -> {}), new Random(seed));
-        List<SimulatedPublishers> publishers = new ArrayList<>();
+        List<RouterPublishers> publishers = new ArrayList<>();
         for (int i = 0; i <= shape.lanes(); i++) {
-            publishers.add(new SimulatedPublishers(new Router(new DeliveryBatch(i, () -> {}), new Random(seed + i))));
+            publishers.add(new RouterPublishers(new Router(new DeliveryBatch(i, () -> {}), new Random(seed + i))));
         }
         JetStreamOptions options = JetStreamOptions.builder()
                 .enabled(true)
@@ -149,7 +147,7 @@ final class EngineLife implements AutoCloseable {
     }
 
     private final JetStream.Setup setup;
-    private final SimulatedPublishers ofControl;
+    private final RouterPublishers ofControl;
 
     private Executor runner() {
         return task -> {
@@ -398,28 +396,6 @@ final class EngineLife implements AutoCloseable {
         @Override
         public boolean isEnabled(Level level) {
             return level != Level.TRACE && level != Level.DEBUG;
-        }
-    }
-
-    /** The way of a lane to the client. */
-    private static final class SimulatedPublishers implements AccountPublishers {
-        private final Router router;
-
-        SimulatedPublishers(Router router) {
-            this.router = router;
-        }
-
-        @Override
-        public Publisher of(Account account) {
-            return new RoutedPublisher(router, account, () -> 0);
-        }
-
-        @Override
-        public void forget(Account account) {}
-
-        @Override
-        public void flush() {
-            router.batch().flush();
         }
     }
 }
