@@ -61,7 +61,7 @@ final class LeaderWatch {
                             ? streams.copies().stream().filter(this::startReads).collect(Collectors.toSet())
                             : Set.of());
         }
-        if (cluster.pace().hasPassed(REPORT_INTERVAL, reportedAt)) {
+        if (cluster.pace().hasPassed(REPORT_INTERVAL, reportedAt) && hasStreams()) {
             reportedAt = cluster.pace().nanoTime();
             cluster.log()
                     .warn("JetStream: group " + seat.status().group()
@@ -69,6 +69,14 @@ final class LeaderWatch {
                             + new TreeSet<>(seat.group().servers()) + " has to run and be connected");
             streams.copies().forEach(this::tellQuorumLost);
         }
+    }
+
+    /** A group that its streams have left, as after the removal of a server, is not missed. */
+    private boolean hasStreams() {
+        long group = seat.group().id();
+        return cluster.catalog().streams().stream()
+                .flatMap(stream -> stream.sites().stream())
+                .anyMatch(site -> site.group() == group);
     }
 
     /** Returns whether the copy is one that answers. */
