@@ -58,6 +58,11 @@ record Append(
         for (long index = append.previous.index() + 1; bytes.hasRemaining(); index++) {
             append.entries.add(new Entry(bytes.getLong(), index, bytes.getInt(), readData(bytes)));
         }
+        for (Entry entry : append.entries) {
+            if (entry.tag() == Entry.MEMBERS) {
+                Protos.of(entry); // nonsense fails here, where it costs only the message
+            }
+        }
         return append;
     }
 

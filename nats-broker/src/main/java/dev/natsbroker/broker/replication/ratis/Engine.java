@@ -175,12 +175,17 @@ final class Engine {
         return leader != null && (info().isLeader() || elections.hearsLeader()) ? Peers.serverOf(leader) : null;
     }
 
+    private boolean isBeingAdmitted() {
+        List<RaftPeerId> before = Peers.idsOf(division.getRaftConf().getPreviousPeers());
+        return !before.isEmpty() && !before.contains(wire.self());
+    }
+
     GroupStatus status() {
         long committed = seat.events.committed();
         Set<String> voters = new TreeSet<>();
         for (RaftPeer member : division.getRaftConf().getCurrentPeers()) {
             String name = Peers.serverOf(member.getId());
-            if (!name.equals(seat.host.name()) || member.getId().equals(wire.self())) {
+            if (!name.equals(seat.host.name()) || (member.getId().equals(wire.self()) && !isBeingAdmitted())) {
                 voters.add(name);
             }
         }

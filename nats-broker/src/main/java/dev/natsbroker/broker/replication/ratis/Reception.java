@@ -40,8 +40,10 @@ final class Reception implements PeerNetwork.Receiver {
     }
 
     private void dropped(String server, Throwable e) {
-        seat.warnRarely("dropped a message of server '" + server + "' (" + e
-                + "). Check that all servers run the same version");
+        if (engine.isRunning()) {
+            seat.warnRarely("dropped a message of server '" + server + "' (" + e
+                    + "). Check that all servers run the same version");
+        }
     }
 
     private void dispatch(Packet.Kind kind, RaftPeerId from, ByteBuffer body) throws IOException {
@@ -53,10 +55,10 @@ final class Reception implements PeerNetwork.Receiver {
                         Appended.read(body),
                         answer -> answer.term() <= answer.leaderTerm(),
                         engine.leadership::answered);
-            case VOTE -> pass(from, RequestVoteRequestProto.parseFrom(body), this::vote);
+            case VOTE -> pass(from, RequestVoteRequestProto.parseFrom(body), doubting(this::vote));
             // Not by way of the worker, which may be waiting for the end of the election.
             case VOTED -> engine.ballots.answered(RequestVoteReplyProto.parseFrom(body));
-            case TAKE_OVER -> pass(from, StartLeaderElectionRequestProto.parseFrom(body), this::takeOver);
+            case TAKE_OVER -> pass(from, StartLeaderElectionRequestProto.parseFrom(body), doubting(this::takeOver));
             case BASE -> pass(from, Base.read(body), this::goOnAfter);
             case JOIN -> engine.execute(() -> engine.admissions.asked(from));
         }
@@ -72,6 +74,17 @@ final class Reception implements PeerNetwork.Receiver {
 
     private <T> void pass(RaftPeerId from, T content, Predicate<T> isQuick, Handler<T> handler) {
         engine.execute(() -> isQuick.test(content), () -> handler.handle(from, content));
+    }
+
+    /** For requests that Ratis checks: one that it rejects must not end the engine. A failure of the disk has done so already. */
+    private <T> Handler<T> doubting(Handler<T> handler) {
+        return (from, content) -> {
+            try {
+                handler.handle(from, content);
+            } catch (IOException | RuntimeException e) {
+                dropped(Peers.serverOf(from), e);
+            }
+        };
     }
 
     /** Then no vote is written, no entry dropped and no election ended. */
@@ -94,7 +107,7 @@ final class Reception implements PeerNetwork.Receiver {
                         Appended answer = Appended.of(
                                 request, reply, committed, seat.checkpoint().index());
                         engine.wire.send(Packet.Kind.APPENDED, leader, Appended.BYTES, answer::write);
-                    } else if (failure instanceof IOException && engine.isRunning()) {
+                    } else if (failure instanceof IOException) {
                         dropped(Peers.serverOf(leader), failure);
                     }
                 });

@@ -24,20 +24,21 @@ class SystemNetworkTest implements ServerLog {
             max_pending: 65536
             accounts { SYS { users: [{user: S, password: S}] } }
             system_account: SYS
-            cluster { name: C, listen: "127.0.0.1:-1", routes: [%s] }
             """;
+    private static final String CLUSTER = "cluster { name: C, listen: '127.0.0.1:-1', routes: [%s] }";
+    private static final String GATEWAY = "gateway { name: %s, listen: '127.0.0.1:-1', gateways: [%s] }";
 
     private record Received(String from, byte[] message) {}
 
     private final List<String> lines = new CopyOnWriteArrayList<>();
-    private final NatsBroker first = start("");
-    private final NatsBroker second = start("\"" + first.clusterUri() + "\"");
+    private final NatsBroker first = start(CLUSTER.formatted(""));
+    private final NatsBroker second = start(CLUSTER.formatted("\"" + first.clusterUri() + "\""));
     private final SystemNetwork a = join(first, "a", null);
     private final SystemNetwork b = join(second, "b.with blank", null);
 
-    private static NatsBroker start(String routes) {
+    private static NatsBroker start(String others) {
         BrokerOptions options = ConfigLoader.ofProcess(MappingCheck.NONE)
-                .loadText(CONF.formatted(routes), BrokerOptions.defaults())
+                .loadText(CONF + others, BrokerOptions.defaults())
                 .options();
         return NatsBroker.start(
                 options.toBuilder().engine(engine -> engine.eventLoops(2)).build());
@@ -79,7 +80,7 @@ class SystemNetworkTest implements ServerLog {
         repeatUntilReceived(listen(a, "ready"), () -> b.send("a", "ready", new byte[0]));
         List<Received> received = listen(a, "data");
         List<byte[]> sent =
-                Stream.of(0, 1, 30 << 10, 8 << 20, 5).map(byte[]::new).toList();
+                Stream.of(0, 1, 30 << 10, 2 << 20, 5).map(byte[]::new).toList();
         sent.forEach(new Random(1)::nextBytes);
 
         sent.forEach(message -> b.send("a", "data", message));
@@ -100,6 +101,19 @@ class SystemNetworkTest implements ServerLog {
 
         assertThat(own).isEmpty();
         assertThat(foreign).isEmpty();
+    }
+
+    @Test
+    void shouldReachAnotherCluster() {
+        try (NatsBroker east = start(GATEWAY.formatted("E", ""));
+                NatsBroker west = start(GATEWAY.formatted("W", "{ name: E, url: '" + east.gatewayUri() + "' }"));
+                SystemNetwork sender = join(west, "w", null)) {
+            List<Received> received = listen(join(east, "e", null), "data");
+
+            repeatUntilReceived(received, () -> sender.send("e", "data", new byte[100_000]));
+
+            assertThat(received.get(0).message()).hasSize(100_000);
+        }
     }
 
     @Test

@@ -260,6 +260,11 @@ class RatisConsensusTest {
     void shouldDropNonsenseWithOneLine() {
         found(1);
 
+        for (Packet.Kind kind : Packet.Kind.values()) {
+            byte[] empty = Packet.begin(kind, Peers.idOf("s9", "any"), Peers.idOf("s0", "store0"), 0)
+                    .array();
+            group.network.endOf("s9").send("s0", "raft-group", empty);
+        }
         for (int kind = 0; kind < 10; kind++) {
             group.network.endOf("s9").send("s0", "raft-group", new byte[] {(byte) kind, 1, 2});
         }
