@@ -131,7 +131,7 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
                 .with("server_id", broker.serverId())
                 .with("server_name", broker.serverName())
                 .with("version", broker.compatibleVersion())
-                .with("proto", 2)
+                .withTraces()
                 .with("go", "java" + Runtime.version().feature())
                 .withAlways("headers", !options.limits().noHeaderSupport())
                 .with("max_payload", options.limits().maxPayloadBytes());

@@ -89,8 +89,13 @@ final class JetStreamService implements JetStreamView {
                 broker.serverName(), broker.serverId(), options.jetStream().domain());
         long begin = System.nanoTime();
         DefaultStore defaultStore = DefaultStore.of(options, disk);
-        JetStreamOptions own = defaultStore.in(options.jetStream());
-        int lanes = LaneFactory.laneCount(own, loops.size());
+        int lanes = LaneFactory.laneCount(options.jetStream(), loops.size());
+        // In a cluster the event loops carry the heartbeats: thousands of streams that start, or a slow disk, must not
+        // look like a dead server.
+        JetStreamOptions own = defaultStore.in(
+                options.hasJetStreamCluster()
+                        ? options.jetStream().toBuilder().lanes(lanes).build()
+                        : options.jetStream());
         PublishingThreads threads = loops.get(0).publishingThreads();
         List<AccountPublishers> publishers = new ArrayList<>();
         for (int i = 0; i < lanes; i++) {

@@ -113,7 +113,13 @@ final class PackageTable {
         replicaRow("jetstream.group", "jetstream.store.file", "jetstream.stream.core");
         replicaRow("jetstream.meta");
         streamRow("jetstream.move", "jetstream.engine");
-        replicaRow("jetstream.cluster", "jetstream.group", "jetstream.meta", "jetstream.move", "jetstream.stream");
+        replicaRow(
+                "jetstream.cluster",
+                "jetstream.group",
+                "jetstream.meta",
+                "jetstream.move",
+                "jetstream.stream",
+                "account");
         row("jetstream.api.archive");
         streamRow(
                 "jetstream.api",

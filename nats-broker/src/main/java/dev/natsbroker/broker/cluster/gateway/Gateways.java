@@ -139,7 +139,6 @@ public final class Gateways {
     PeerInfo introduction() {
         List<String> urls = events.gatewayUrls();
         return settings.info()
-                .withTraces()
                 .with("auth_required", options().login() != null)
                 .with("tls_required", settings.tls() != null)
                 .with("tls_verify", settings.tls() != null)

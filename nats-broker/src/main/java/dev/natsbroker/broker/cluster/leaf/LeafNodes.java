@@ -149,7 +149,6 @@ public final class LeafNodes {
     /** What this server says to those who connect. */
     PeerInfo introduction() {
         return settings.info()
-                .withTraces()
                 .with("auth_required", true)
                 .with("tls_required", tls != null)
                 .with("info_on_connect", true)
@@ -167,7 +166,7 @@ public final class LeafNodes {
                 .with("cluster", clusterOrServer())
                 .with("headers", settings.info().is("headers"))
                 .with("jetstream", settings.info().is("jetstream"))
-                .with("protocol", settings.info().withTraces().number("proto"));
+                .with("protocol", settings.info().number("proto"));
     }
 
     /** How many leaf nodes extend {@code account}. */

@@ -84,7 +84,7 @@ public final class Routes {
         this.sockets = sockets;
         this.settings = settings;
         this.name = name;
-        this.info = new AtomicReference<>(settings.info().withTraces());
+        this.info = new AtomicReference<>(settings.info());
         this.events = events;
     }
 

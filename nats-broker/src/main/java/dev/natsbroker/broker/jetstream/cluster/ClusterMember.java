@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.meta.GroupRecord;
 import dev.natsbroker.broker.jetstream.meta.MetaContext;
 import dev.natsbroker.broker.jetstream.meta.MetaGroup;
 import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
+import dev.natsbroker.broker.jetstream.meta.ServerRecord;
 import dev.natsbroker.broker.jetstream.meta.StreamDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.Upkeep;
@@ -17,6 +18,7 @@ import dev.natsbroker.broker.jetstream.replica.Term;
 import dev.natsbroker.broker.replication.GroupStatus;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 /** A server that has found its cluster: puts the parts together, and passes on what happens. Owned by the control lane. */
 public final class ClusterMember implements MetaGroup.Listener {
 
-    private static final Call<Boolean, Long> REVISION = new Call<>("revision", Boolean.class, Long.class);
+    private static final Call<String, Long> STARTED = new Call<>("started", String.class, Long.class);
     private static final Duration RETRY = Duration.ofMillis(50);
 
     private final ClusterContext cluster;
@@ -75,7 +77,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     }
 
     void start() {
-        cluster.answer(REVISION, any -> meta.group().decide(change -> {}));
+        cluster.answer(STARTED, new MoveDecisions(meta)::serverStarted);
         cluster.answer(Adoption.ADOPT, new StreamDecisions(meta)::adopt);
         cluster.answer(MoveTarget.ADVANCE, new MoveDecisions(meta)::advance);
         new MoveSource(cluster, homes).start();
@@ -85,7 +87,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     }
 
     private void fenceLocalStreams() {
-        cluster.askMetaLeader(REVISION, true).whenComplete((revision, failure) -> {
+        cluster.askMetaLeader(STARTED, cluster.self()).whenComplete((revision, failure) -> {
             if (failure == null) {
                 homes.local().fence(revision);
                 reviewStreams();
@@ -160,6 +162,7 @@ public final class ClusterMember implements MetaGroup.Listener {
 
     /** Called about once a second. */
     void review(boolean isLeaving) {
+        updateVoters();
         upkeep.review();
         groups.review();
         if (isLeaving || isRemoved) {
@@ -178,13 +181,28 @@ public final class ClusterMember implements MetaGroup.Listener {
         reconciler.review(keys);
     }
 
+    /** A removed server that runs has to follow the catalog for as long as it holds streams: they could not move otherwise. */
+    private void updateVoters() {
+        Set<String> staying = new HashSet<>();
+        Set<String> leaving = new HashSet<>();
+        for (ServerRecord server : cluster.catalog().servers().values()) {
+            boolean stays = !server.removed()
+                    || cluster.roster().isOnline(server.name())
+                            && cluster.catalog().isUsed(server);
+            (stays ? staying : leaving).add(server.name());
+        }
+        if (!staying.isEmpty()) {
+            metaSeat.members(staying, leaving);
+        }
+    }
+
     private void serversChanged() {
         Set<String> removed = cluster.catalog().serverNames(true);
-        metaSeat.members(cluster.catalog().serverNames(false), removed);
+        updateVoters();
         if (removed.contains(cluster.self()) && !isRemoved) {
             cluster.log()
                     .warn(
-                            "JetStream: this server was removed from the cluster. Stop it; with an empty store_dir it joins again");
+                            "JetStream: this server was removed from the cluster. Stop it when its streams have moved to other servers");
             cluster.parts()
                     .advisories()
                     .publish(

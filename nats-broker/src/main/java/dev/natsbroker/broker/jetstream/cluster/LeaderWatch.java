@@ -61,7 +61,8 @@ final class LeaderWatch {
                             ? streams.copies().stream().filter(this::startReads).collect(Collectors.toSet())
                             : Set.of());
         }
-        if (cluster.pace().hasPassed(REPORT_INTERVAL, reportedAt) && hasStreams()) {
+        if (cluster.pace().hasPassed(REPORT_INTERVAL, reportedAt)
+                && cluster.catalog().isUsed(seat.group())) {
             reportedAt = cluster.pace().nanoTime();
             cluster.log()
                     .warn("JetStream: group " + seat.status().group()
@@ -69,14 +70,6 @@ final class LeaderWatch {
                             + new TreeSet<>(seat.group().servers()) + " has to run and be connected");
             streams.copies().forEach(this::tellQuorumLost);
         }
-    }
-
-    /** A group that its streams have left, as after the removal of a server, is not missed. */
-    private boolean hasStreams() {
-        long group = seat.group().id();
-        return cluster.catalog().streams().stream()
-                .flatMap(stream -> stream.sites().stream())
-                .anyMatch(site -> site.group() == group);
     }
 
     /** Returns whether the copy is one that answers. */

@@ -131,9 +131,10 @@ public final class StreamCopy {
         runs(made, consumers);
         try {
             consumers().forEach(consumers::resume);
-            // What all had acknowledged when the last leader ended may not have left the stream yet.
-            stream.interestLost(SubjectFilter.ALL, store().firstSequence());
             stream.start();
+            if (storage.isReplicated()) { // the last leader may not have finished removing what no consumer needs
+                stream.interestLost(SubjectFilter.ALL, store().firstSequence());
+            }
         } catch (RuntimeException e) {
             stop();
             throw e;
@@ -209,6 +210,11 @@ public final class StreamCopy {
         List<KeptConsumer> all = new ArrayList<>(storage.consumers());
         all.addAll(unstored);
         return all;
+    }
+
+    /** Replaces the configuration of a stream that does not run. */
+    public void configure(StreamConfig config) {
+        storage.save(definition().with(config));
     }
 
     /** Replaces the consumers of a stream that does not run. */

@@ -62,7 +62,7 @@ public record Admission(Catalog catalog, JetStreamAccount account) implements St
         StreamConfig before = find(config.name());
         boolean staysInTier = before != null && before.numReplicas() == config.numReplicas();
         Tier tier = tierOf(config);
-        
+
         if (!staysInTier
                 && tier.limits().maxStreams() > 0
                 && tier.count(othersThan(config)) >= tier.limits().maxStreams()) {
@@ -78,10 +78,12 @@ public record Admission(Catalog catalog, JetStreamAccount account) implements St
     }
 
     private List<StreamRecord> othersThan(StreamConfig config) {
-return catalog.streamsOf(account.name()).stream().filter(other -> isOther(other, config)).toList();
-}
+        return catalog.streamsOf(account.name()).stream()
+                .filter(other -> isOther(other, config))
+                .toList();
+    }
 
-private void requireReservable(Tier tier, StreamConfig config) {
+    private void requireReservable(Tier tier, StreamConfig config) {
         boolean memory = config.storage() == StorageType.MEMORY;
         long max = tier.bytesMax(memory);
         if (max >= 0

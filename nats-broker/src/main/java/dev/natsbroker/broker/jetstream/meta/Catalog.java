@@ -23,7 +23,7 @@ public final class Catalog {
     private final Map<Long, GroupRecord> groups = new ConcurrentSkipListMap<>();
     private final Map<String, Map<String, Entry>> accounts = new ConcurrentHashMap<>();
     private final Loads loads = new Loads();
-private volatile long revision;
+    private volatile long revision;
 
     /** The number of changes so far. */
     public long revision() {
@@ -101,28 +101,33 @@ private volatile long revision;
     }
 
     /** Whether a stream lies in a group, or moves there. Called on the control lane. */
-public boolean isUsed(GroupRecord group) {
-return loads.streamsIn(group) > 0;
-}
+    public boolean isUsed(GroupRecord group) {
+        return loads.streamsIn(group) > 0;
+    }
 
-/** What all streams but one take. */
-Loads loadsWithout(StreamKey key) {
-return loads.without(find(key));
-}
+    /** The same for a server. */
+    public boolean isUsed(ServerRecord server) {
+        return loads.streamsOn(server) > 0;
+    }
 
-void apply(CatalogChange change) {
+    /** What all streams but one take. */
+    Loads loadsWithout(StreamKey key) {
+        return loads.without(find(key));
+    }
+
+    void apply(CatalogChange change) {
         change.servers().forEach(server -> servers.put(server.name(), server));
         change.groups().forEach(group -> groups.put(group.id(), group));
         change.removedGroups().forEach(groups::remove);
         for (StreamRecord stream : change.streams()) {
-loads.replace(find(stream.key()), stream);
+            loads.replace(find(stream.key()), stream);
             accounts.computeIfAbsent(stream.account(), account -> new ConcurrentHashMap<>())
                     .put(
                             stream.config().name(),
                             new Entry(stream, SubjectSet.of(stream.config().subjects())));
         }
         for (StreamKey key : change.removedStreams()) {
-loads.replace(find(key), null);
+            loads.replace(find(key), null);
             accounts.computeIfPresent(key.account(), (account, entries) -> {
                 entries.remove(key.name());
                 return entries.isEmpty() ? null : entries;

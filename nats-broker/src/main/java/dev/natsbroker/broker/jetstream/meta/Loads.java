@@ -1,10 +1,11 @@
 package dev.natsbroker.broker.jetstream.meta;
 
+import dev.natsbroker.broker.jetstream.model.StorageType;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import dev.natsbroker.broker.jetstream.model.StorageType;
-import dev.natsbroker.broker.jetstream.model.StreamConfig;
+
 /** What the streams of the catalog take of servers and groups. Owned by the control lane. */
 final class Loads {
 
@@ -54,7 +55,10 @@ final class Loads {
     }
 
     boolean hasSpace(ServerRecord server, StreamConfig config) {
-        long max = config.storage() == StorageType.MEMORY ? server.profile().memoryBytesMax() : server.profile().fileBytesMax();
-        return Math.max(1, config.maxBytes()) <= max - reserved.getOrDefault(new Space(server.name(), config.storage()), 0L);
+        long max = config.storage() == StorageType.MEMORY
+                ? server.profile().memoryBytesMax()
+                : server.profile().fileBytesMax();
+        return Math.max(1, config.maxBytes())
+                <= max - reserved.getOrDefault(new Space(server.name(), config.storage()), 0L);
     }
 }

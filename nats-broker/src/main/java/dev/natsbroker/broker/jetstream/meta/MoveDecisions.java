@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.Placement;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -49,14 +50,52 @@ public final class MoveDecisions {
     public CompletableFuture<Long> begin(StreamKey key, Set<String> avoid, @Nullable Placement demands) {
         return meta.group().decide(change -> {
             StreamRecord stream = catalog.require(key);
-            Placer placer =
-                    meta.placer(stream, demands == null ? stream.config() : demanding(stream.config(), demands), avoid);
+            Placer placer = meta.placer(
+                    stream,
+                    demands == null ? stream.config() : demanding(stream.config(), demands),
+                    withThoseLeft(avoid, stream));
             change.streams()
                     .add(
                             placer.fits(stream.site().servers())
                                     ? stream.moving(null)
                                     : meta.moving(stream, placer, change));
         });
+    }
+
+    /** A second server that is evacuated must not bring back the first one. */
+    private static Set<String> withThoseLeft(Set<String> avoid, StreamRecord stream) {
+        Set<String> all = new HashSet<>(avoid);
+        Move move = stream.move();
+        if (move != null && !avoid.isEmpty()) {
+            stream.site().servers().stream()
+                    .filter(server -> !move.target().servers().contains(server))
+                    .forEach(all::add);
+        }
+        return all;
+    }
+
+    /**
+     * A server has started. Its streams with one replica may have come back with less than their targets have copied, as memory streams do, and
+     * would give those sequences to other messages: their moves begin again.
+     *
+     * @return a revision that the server's earlier runs have not seen
+     */
+    public CompletableFuture<Long> serverStarted(String server) {
+        List<CompletableFuture<?>> restarts = new ArrayList<>();
+        for (StreamRecord stream : catalog.streams()) {
+            if (stream.move() != null && stream.site().servers().equals(List.of(server))) {
+                restarts.add(meta.group().decide(change -> restart(catalog.require(stream.key()), change)));
+            }
+        }
+        return CompletableFuture.allOf(restarts.toArray(CompletableFuture[]::new))
+                .thenCompose(done -> meta.group().decide(change -> {}));
+    }
+
+    private static void restart(StreamRecord stream, CatalogChange change) {
+        Move move = moveOf(stream);
+        Site empty =
+                new Site(change.revision(), move.target().group(), move.target().servers());
+        change.streams().add(stream.moving(new Move(empty, 0, move.since(), move.origin())));
     }
 
     private static StreamConfig demanding(StreamConfig config, Placement demands) {

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -123,7 +122,10 @@ public final class Upkeep {
     }
 
     private Set<Long> unusedGroups() {
-        return meta.catalog().groups().values().stream().filter(group -> !meta.catalog().isUsed(group)).map(GroupRecord::id).collect(Collectors.toSet());
+        return meta.catalog().groups().values().stream()
+                .filter(group -> !meta.catalog().isUsed(group))
+                .map(GroupRecord::id)
+                .collect(Collectors.toSet());
     }
 
     /** Those of {@code present} that every review has found for at least {@code limit}. */

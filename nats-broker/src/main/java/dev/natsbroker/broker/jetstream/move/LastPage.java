@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.move;
 
 import dev.natsbroker.broker.jetstream.engine.ConsumerDefinition;
 import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,10 +11,11 @@ import java.util.Map;
 /**
  * What a stream that has stopped holds besides its messages. Written and applied on the lanes of the stores.
  *
+ * @param config its configuration, which may have changed since the move began: old limits would remove messages
  * @param note what it has noted of its clock
  * @param consumers its consumers
  */
-public record LastPage(byte[] note, List<Kept> consumers) {
+public record LastPage(StreamConfig config, byte[] note, List<Kept> consumers) {
 
     /**
      * A consumer.
@@ -26,6 +28,7 @@ public record LastPage(byte[] note, List<Kept> consumers) {
     /** The page of a stream. */
     public static LastPage read(StreamCopy copy) {
         return new LastPage(
+                copy.definition().config(),
                 copy.store().note(),
                 copy.consumers().stream()
                         .map(kept -> new Kept(
@@ -41,6 +44,7 @@ public record LastPage(byte[] note, List<Kept> consumers) {
             state.restore(kept.state);
             states.put(ConsumerDefinition.fromBytes(kept.definition), state);
         }
+        copy.configure(config);
         copy.replaceConsumers(states);
         if (note.length > 0) {
             copy.store().note(note);

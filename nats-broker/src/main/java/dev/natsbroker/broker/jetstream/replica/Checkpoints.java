@@ -22,6 +22,7 @@ final class Checkpoints {
     private long begunAt;
     private boolean isRequested;
     private boolean isRunning;
+    private boolean isWriting;
 
     Checkpoints(ReplicaContext context, Executor lane, ReplicaFiles files) {
         this.context = context;
@@ -53,6 +54,11 @@ final class Checkpoints {
         return isRunning;
     }
 
+    /** Whether the files are changing. They are not while a checkpoint waits for its commit, which may wait for a follower's copy. */
+    boolean isWriting() {
+        return isWriting;
+    }
+
     boolean isDue() {
         return !isRunning
                 && (isRequested
@@ -66,12 +72,18 @@ final class Checkpoints {
         isRequested = false;
         startAt(last);
         return committed
-                .thenCompose(mark -> context.read(lane, () -> write(capture, mark)))
+                .thenCompose(mark -> {
+                    isWriting = true;
+                    return context.read(lane, () -> write(capture, mark));
+                })
                 .thenAccept(written -> {
                     last = written;
                     capture.done().run();
                 })
-                .whenComplete((done, failure) -> isRunning = false);
+                .whenComplete((done, failure) -> {
+                    isRunning = false;
+                    isWriting = false;
+                });
     }
 
     private Manifest write(ReplicaState.Capture capture, LogMark mark) throws IOException {

@@ -251,11 +251,10 @@ public final class Replica {
                     if (capture == null) {
                         return CompletableFuture.<Void>completedFuture(null);
                     }
-                    copies.withdraw();
+                    CompletableFuture<LogMark> mark =
+                            term == null ? CompletableFuture.completedFuture(applied) : term.committed();
                     return checkpoints
-                            .write(
-                                    capture,
-                                    term == null ? CompletableFuture.completedFuture(applied) : term.committed())
+                            .write(capture, mark.whenComplete((reached, failure) -> copies.withdraw()))
                             .thenRun(() -> log().checkpointed(checkpoints.last().mark()))
                             .thenRunAsync(this::step, lane);
                 })
@@ -269,7 +268,7 @@ public final class Replica {
         if (isDamaged) {
             return CompletableFuture.completedFuture(CopyCalls.Offer.DAMAGED);
         }
-        return condition == Condition.SOUND && !checkpoints.isRunning() ? copies.offer(index) : Attempts.unavailable();
+        return condition == Condition.SOUND && !checkpoints.isWriting() ? copies.offer(index) : Attempts.unavailable();
     }
 
     private CompletableFuture<Void> copy() {

@@ -140,6 +140,20 @@ class LostServersTest {
     }
 
     @Test
+    void shouldMoveTheOnlyReplicaOffAServerThatIsRemovedWhileItRuns() {
+        app.create("single", 1, "'placement':{'tags':['is:S3']}");
+        app.update("single", 1, "");
+        app.publish("single", 1, 3);
+
+        cluster.connect("S1", "sys").api("SERVER.REMOVE", "{'peer':'S3'}");
+
+        cluster.await(
+                "the move",
+                () -> !app.leaderOf("single").equals("S3") && !app.leaderOf("s").equals("S3"));
+        assertThat(app.contents("single")).isEqualTo(texts(1, 3));
+    }
+
+    @Test
     void shouldGrowToFiveReplicasAndEvacuateAServer() {
         cluster.start("S4");
         cluster.start("S5");

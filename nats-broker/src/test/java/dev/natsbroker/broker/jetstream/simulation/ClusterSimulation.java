@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import tools.jackson.databind.JsonNode;
 
 /** One history of three to five servers: a client works while faults happen, then everything heals and each replica is checked. */
@@ -68,6 +69,7 @@ final class ClusterSimulation {
         world.cutOff.clear();
         awaitHealth();
         ledgers.forEach(this::audit);
+        deleteAll();
         assertThat(world.faults)
                 .filteredOn(fault -> !hasBadDisk || !fault.startsWith(FRAGILE))
                 .isEmpty();
@@ -75,7 +77,18 @@ final class ClusterSimulation {
         return ledgers.stream().mapToInt(Ledger::acknowledged).sum();
     }
 
-    private void start(String name, SimulatedDisk disk) {
+    private void deleteAll() {
+        ledgers.forEach(ledger -> client.gather(
+                "$JS.API.STREAM.DELETE." + ledger.kind,
+                "",
+                answer -> answer.payload().matches(".*(success|10059).*")));
+        BooleanSupplier isEmpty = () -> world.servers.values().stream().allMatch(server -> server.storedBytes() == 0);
+        assertThat(world.runUntil(Duration.ofMinutes(1), isEmpty))
+                .as("deleted streams count for nothing")
+                .isTrue();
+    }
+
+    void start(String name, SimulatedDisk disk) {
         world.tell("start " + name);
         SimulatedServer server = new SimulatedServer(world, name, disk);
         world.servers.put(name, server);

@@ -82,4 +82,10 @@ class ClusterSimulationTest {
                 .hasSize(1);
         assertThat(cluster.world.faults).isEmpty();
     }
+
+    /** The leader's checkpoint waits for a commit, which waits for the follower's copy. */
+    @Test
+    void shouldGiveACopyToTheFollowerThatTheMajorityNeeds() {
+        assertThat(new ClusterSimulation(2_033).run()).isPositive();
+    }
 }

@@ -74,6 +74,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
     private final Duration clockError;
     private final Lane control;
     private ClusterNode node;
+    private JetStream engine;
     private boolean isKilled;
 
     SimulatedServer(World world, String name, SimulatedDisk disk) {
@@ -107,7 +108,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                 this,
                 JetStreamInterceptor.NONE);
         LaneIntake intake = lanes.intake(control);
-        JetStream engine = JetStream.start(new JetStream.Setup(
+        engine = JetStream.start(new JetStream.Setup(
                 options,
                 new ServerNames(name, name, null),
                 LimitOptions.defaults(),
@@ -182,6 +183,10 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                 .map(other -> other.name)
                 .collect(Collectors.toSet());
         return new Surroundings("C", expected, connected.size(), connected, Surroundings.Gateways.NONE);
+    }
+
+    long storedBytes() {
+        return engine.usage().used(false);
     }
 
     boolean isAlive() {

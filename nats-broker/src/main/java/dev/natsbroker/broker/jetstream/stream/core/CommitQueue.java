@@ -114,6 +114,10 @@ public final class CommitQueue {
         if (hasReached(position)) {
             return CompletableFuture.completedFuture(value);
         }
+        ApiError loss = lossOf(position);
+        if (loss != null && count == 0) { // the log may have left its lane, and then no batch ends here any more
+            return CompletableFuture.failedFuture(new JetStreamException(loss));
+        }
         CompletableFuture<T> durable = new CompletableFuture<>();
         await(
                 position,

@@ -13,6 +13,7 @@ public final class UsageReport {
     private final StreamContext stream;
     private final boolean memory;
     private long reported;
+    private boolean isReleased;
 
     public UsageReport(StreamContext stream) {
         this.stream = stream;
@@ -41,14 +42,15 @@ public final class UsageReport {
     /** Reports what has changed. */
     public void flush() {
         long change = stream.store().bytes() - reported;
-        if (change != 0) {
+        if (change != 0 && !isReleased) {
             reported += change;
             stream.host().addUsage(memory, change);
         }
     }
 
-    /** The stream is gone. */
+    /** The stream is gone, or has stopped here. What is committed after that does not count it again. */
     public void release() {
+        isReleased = true;
         stream.host().addUsage(memory, -reported);
         reported = 0;
     }

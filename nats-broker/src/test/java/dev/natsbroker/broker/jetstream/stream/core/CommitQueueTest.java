@@ -231,4 +231,12 @@ class CommitQueueTest {
         byte[] bytes = reply.getBytes(StandardCharsets.US_ASCII);
         queue.await(position, stream, sequence, bytes, 0, bytes.length);
     }
+
+    @Test
+    void shouldFailAFutureOfAFailedLogWithoutAnotherBatch() {
+        CommitQueue ended = new CommitQueue(failure -> {});
+        ended.fail(JetStreamError.CLUSTER_NOT_AVAILABLE.toError());
+
+        assertThat(ended.future(1, true)).isCompletedExceptionally();
+    }
 }
