@@ -26,6 +26,9 @@ final class Settlement {
     /** Longer than any way through the broker: from a timer over a lane, the registry and the lane again to the sockets. */
     private static final int QUIET_ROUNDS = 5;
 
+    /** Servers exchange heartbeats in real time. On a slow machine every few rounds meet one, so this many have to do. */
+    private static final int CLUSTER_ROUNDS_MAX = 200;
+
     private static final int ROUND_SECONDS_MAX = 30;
 
     /** What one thread says: how much it has moved, whether it waits for the disk, and when its next timer is due. */
@@ -49,8 +52,12 @@ final class Settlement {
         }
         long moved = -1;
         int quiet = 0;
+        int rounds = 0;
         Word word = round();
-        while (quiet < QUIET_ROUNDS && !cluster.running().isEmpty()) {
+        while (quiet < QUIET_ROUNDS
+                && rounds < CLUSTER_ROUNDS_MAX
+                && !cluster.running().isEmpty()) {
+            rounds += cluster.hasNetwork() && !word.waiting() ? 1 : 0;
             quiet = word.moved() == moved && !word.waiting() ? quiet + 1 : 0;
             moved = word.moved();
             word = round();

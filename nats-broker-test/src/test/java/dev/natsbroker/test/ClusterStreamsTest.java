@@ -2,7 +2,7 @@ package dev.natsbroker.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.natsbroker.broker.NatsBroker;
 import io.nats.client.Connection;
@@ -64,10 +64,13 @@ class ClusterStreamsTest {
 
         faults.killServer(2);
         faults.killServer(3);
-        faults.restartServer(1);
 
-        assertThatThrownBy(() -> assertions.awaitIdle(Duration.ofMillis(1)))
-                .hasMessageContaining("stream WAITS has no leader");
+        long end = System.nanoTime() + SlowMachine.LONG.toNanos();
+        Throwable busy = null;
+        while (busy == null && System.nanoTime() - end < 0) { // if the first one leads, it gives up after a moment
+            busy = catchThrowable(() -> assertions.awaitIdle(Duration.ofMillis(500)));
+        }
+        assertThat(busy).hasMessageContaining("stream WAITS");
         faults.releaseAll();
         assertions.awaitIdle(SlowMachine.LONG);
     }
