@@ -51,6 +51,7 @@ public final class FaultRound {
             cluster.awaitHealthy();
             hasPassed = new FaultRound(plan, cluster).run();
         } catch (IOException | RuntimeException e) {
+            Progress.say("The round cannot go on:");
             e.printStackTrace(System.out);
         } finally {
             if (!hasPassed) {
