@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param term the present term
  * @param leader the name of the server that leads, or null if none is known
- * @param committed up to which index the log is committed
+ * @param committed up to which index the log is committed, even if this replica does not have all of that yet
  * @param voters the names of the servers that vote; this server is among them only if its present replica does
  * @param followers how far the other voters are; only the leader knows
  * @param trouble why this replica takes no part at the moment, with advice for the operator; null if it does

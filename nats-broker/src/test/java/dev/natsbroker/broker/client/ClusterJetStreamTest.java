@@ -8,6 +8,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.conformance.Await;
+import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamSubscription;
 import io.nats.client.KeyValue;
@@ -58,7 +59,12 @@ class ClusterJetStreamTest {
                 "the connection of both",
                 () -> Objects.requireNonNull(second.view().servers()).routes(true).stream()
                         .flatMap(route -> route.connection().subscriptions().stream())
-                        .anyMatch(subscription -> subscription.subject().equals("$JS.API.>")));
+                        .anyMatch(subscription -> subscription.subject().equals("$JS.API.STREAM.>")));
+        Await.until(
+                "a meta leader",
+                () -> JetStreamProblems.describe(
+                                Objects.requireNonNull(first.view().jetStream()))
+                        .isEmpty());
     }
 
     @AfterEach

@@ -31,7 +31,7 @@ public record ClusterFigures(
 
     static final String NO_META_LEADER = "JetStream has not established contact with a meta leader";
 
-    /** Of a server that has not found its cluster yet. */
+    /** Of a server that has not found its cluster yet, or cannot tell. */
     public static final ClusterFigures UNFOUNDED =
             new ClusterFigures("", null, List.of(), NO_META_LEADER, Map.of(), 0, 0, 0);
 

@@ -125,6 +125,10 @@ public final class ClusterMember implements MetaGroup.Listener {
         });
     }
 
+    boolean lacksSpace() {
+        return groups.isFull();
+    }
+
     AccountShares shares() {
         return shares;
     }

@@ -134,7 +134,7 @@ public final class ClusterNode {
         report(present, ++ticks % USAGE_TICKS == 0);
         present.heard();
         if (ticks % 2 == 0) {
-            present.review(presence == Heartbeat.Presence.LEAVING);
+            present.review(shownPresence() == Heartbeat.Presence.LEAVING);
         }
     }
 
@@ -143,6 +143,12 @@ public final class ClusterNode {
         usage = present.shares().count();
         beat(repeatsUsage || !usage.equals(before) ? usage : null);
         present.shares().share();
+    }
+
+    private Heartbeat.Presence shownPresence() {
+        return presence == Heartbeat.Presence.STAYING && member != null && member.lacksSpace()
+                ? Heartbeat.Presence.LEAVING
+                : presence;
     }
 
     private void beatSoon() {
@@ -167,7 +173,7 @@ public final class ClusterNode {
                 founding.backs(),
                 member == null ? Map.of() : member.leads(),
                 changedUsage,
-                presence);
+                shownPresence());
         roster.heard(self, own);
         parts.network().broadcast(TOPIC, Codec.encode(own));
     }

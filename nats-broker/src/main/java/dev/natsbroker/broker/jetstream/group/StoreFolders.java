@@ -44,7 +44,9 @@ record StoreFolders(FileStoreContext context, Path directory) {
         try {
             FileStreamStore store = FileStreamStore.open(context, path, ConsumerStates.USUAL, true);
             store.stocktaking().begin(inventory);
-            store.secure();
+            if (store.stocktaking().take().checkpoint() > inventory.checkpoint()) {
+                store.secure(); // a kill has cut that checkpoint short; those that a manifest names are durable
+            }
             return new Opened(store, StreamDefinition.fromBytes(store.meta()));
         } catch (UnreadableStoreException | NoSuchFileException e) {
             throw new DamagedReplicaException(String.valueOf(e.getMessage()));

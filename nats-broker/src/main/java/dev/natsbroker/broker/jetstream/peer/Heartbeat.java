@@ -26,7 +26,7 @@ public record Heartbeat(
     /** Whether a server stays. */
     public enum Presence {
         STAYING,
-        /** In lame duck mode, or about to stop: it is given nothing to lead. */
+        /** In lame duck mode, about to stop, or out of space: it is given nothing to lead. */
         LEAVING,
         GONE
     }

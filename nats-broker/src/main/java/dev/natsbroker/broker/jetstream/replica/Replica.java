@@ -72,7 +72,7 @@ public final class Replica {
 
     private @Nullable Term term;
     /** The least index of the checkpoint that has to be copied. */
-    private long wantedCopy = NO_COPY;
+    private volatile long wantedCopy = NO_COPY;
 
     private boolean isDamaged;
     private boolean toleratesDamage;
@@ -129,7 +129,7 @@ public final class Replica {
                 group,
                 known,
                 applied.index(),
-                condition == Condition.SOUND,
+                condition == Condition.SOUND && wantedCopy == NO_COPY,
                 trouble == null ? known.trouble() : trouble);
     }
 
@@ -309,7 +309,9 @@ public final class Replica {
         return unload().thenCompose(unloaded -> context.write(lane, () -> files.install(manifest)))
                 .thenRun(() -> {
                     isDamaged = false;
-                    wantedCopy = wantedCopy > manifest.mark().index() ? wantedCopy : NO_COPY;
+                    if (wantedCopy <= manifest.mark().index()) {
+                        wantedCopy = NO_COPY;
+                    }
                     checkpoints.startAt(manifest);
                     log().checkpointed(manifest.mark());
                 });
@@ -366,7 +368,9 @@ public final class Replica {
     }
 
     private void wantCopy(long index) {
-        wantedCopy = Math.max(wantedCopy, index);
+        if (index > wantedCopy) {
+            wantedCopy = index;
+        }
     }
 
     private void spoil() {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param group the name of its group
  * @param log what its log knows
  * @param applied up to which index its state has the log's effects
- * @param isLoaded whether the state is there
+ * @param isLoaded whether the state is there, and is not about to be replaced by a copy
  * @param trouble what keeps it from working, or null
  */
 public record ReplicaStatus(

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -83,10 +84,12 @@ public final class LaneInquiry {
         return answers;
     }
 
-    /** The server's part in its JetStream cluster; null if it stands alone, or does not answer. */
+    /** The server's part in its JetStream cluster; null if it stands alone. One that is too busy to answer is not well. */
     public @Nullable ClusterFigures cluster(JetStreamView view) {
         ClusterNode node = view.cluster();
-        return node == null ? null : await(node.figures(), CONTROL_LANE);
+        return node == null
+                ? null
+                : Objects.requireNonNullElse(await(node.figures(), CONTROL_LANE), ClusterFigures.UNFOUNDED);
     }
 
     /** The streams that the server follows, of those that are wanted by their account and name. */

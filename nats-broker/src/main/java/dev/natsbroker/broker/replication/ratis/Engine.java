@@ -49,6 +49,9 @@ final class Engine {
     final Succession succession;
     final Admissions admissions;
 
+    /** What a leader has said last; a follower that is far behind has much less. */
+    volatile long committedAtLeader = LogMark.START.index();
+
     private final Keeper keeper;
     private final AtomicBoolean isRunning = new AtomicBoolean(true);
     private Runnable stopListening = () -> {};
@@ -181,7 +184,7 @@ final class Engine {
     }
 
     GroupStatus status() {
-        long committed = seat.events.committed();
+        long committed = Math.max(seat.events.committed(), committedAtLeader);
         Set<String> voters = new TreeSet<>();
         for (RaftPeer member : division.getRaftConf().getCurrentPeers()) {
             String name = Peers.serverOf(member.getId());

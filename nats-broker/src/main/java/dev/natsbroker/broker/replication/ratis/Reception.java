@@ -97,6 +97,7 @@ final class Reception implements PeerNetwork.Receiver {
     private void append(RaftPeerId leader, Append request) throws IOException {
         if (request.term() >= engine.info().getCurrentTerm()) {
             requireKept(request.acknowledged());
+            engine.committedAtLeader = request.committed();
             engine.elections.heardLeader();
         }
         long committed = seat.events.committed(); // later it might be that of a later leader's log

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -215,5 +216,16 @@ class LostServersTest {
 
         assertThatThrownBy(() -> cluster.start("S4"))
                 .hasMessageContaining("belongs to server 'S3', but this one is named 'S4'");
+    }
+
+    @Test
+    void shouldNotBeWellWhileItCannotTell() {
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        cluster.server("S2").view().jetStream().cluster().attempts().owner().execute(released::join);
+        try {
+            assertThat(cluster.page("S2", "/healthz").path("status").asString()).isEqualTo("unavailable");
+        } finally {
+            released.complete(null);
+        }
     }
 }

@@ -88,4 +88,33 @@ class ClusterSimulationTest {
     void shouldGiveACopyToTheFollowerThatTheMajorityNeeds() {
         assertThat(new ClusterSimulation(2_033).run()).isPositive();
     }
+
+    @Test
+    void shouldHandOverToAServerWithSpaceAndRefuseMessagesWithoutOne() {
+        ClusterSimulation cluster = new ClusterSimulation(1).found();
+        String first = cluster.client
+                .insist("STREAM.CREATE.s", "{'name':'s','num_replicas':3}", any -> true)
+                .at("/cluster/leader")
+                .asString();
+
+        cluster.world.servers.get(first).disk.capacity(10 << 20);
+        cluster.world.runFor(Duration.ofSeconds(10));
+        assertThat(cluster.client
+                        .gather("s", "one", any -> true)
+                        .get(0)
+                        .json()
+                        .path("seq")
+                        .asInt())
+                .isOne();
+
+        cluster.world.servers.values().forEach(server -> server.disk.capacity(10 << 20));
+        cluster.world.runFor(Duration.ofSeconds(10));
+        assertThat(cluster.client.gather("s", "two", any -> true).get(0).payload())
+                .contains("10023");
+        assertThat(cluster.client
+                        .insist("STREAM.PURGE.s", "", any -> true)
+                        .path("purged")
+                        .asInt())
+                .isOne();
+    }
 }

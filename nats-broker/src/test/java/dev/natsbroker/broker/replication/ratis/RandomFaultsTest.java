@@ -43,10 +43,7 @@ class RandomFaultsTest {
         }
         group.network.heal();
         long end = group.commit("round").index();
-        group.await(
-                "the end",
-                () -> group.members.stream()
-                        .allMatch(member -> member.log.status().committed() >= end));
+        group.await("the end", () -> group.members.stream().allMatch(member -> member.hasCommitted(end)));
 
         List<String> blocks = proposalsOf(group.member(0));
         proposed.values().removeIf(outcome -> outcome.join() == null);
@@ -114,8 +111,6 @@ class RandomFaultsTest {
         // Until both steps of the change are committed, the lost member still counts as a fault.
         group.commit("round");
         long index = group.commit("round").index();
-        group.await(
-                "its end",
-                () -> group.members.stream().allMatch(each -> each.log.status().committed() >= index));
+        group.await("its end", () -> group.members.stream().allMatch(each -> each.hasCommitted(index)));
     }
 }

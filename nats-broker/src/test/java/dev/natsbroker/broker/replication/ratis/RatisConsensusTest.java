@@ -156,6 +156,7 @@ class RatisConsensusTest {
 
         group.reopen(late);
         group.await("the demand", () -> late.neededCheckpoint > 0);
+        group.await("news of how much it lacks", () -> late.log.status().committed() >= mark.index());
         late.checkpoint(mark);
         group.commit("last");
 
@@ -206,7 +207,7 @@ class RatisConsensusTest {
         // Only the leader that got the acknowledgement can tell.
         group.await("the discovery", () -> {
             long index = group.commit("last").index();
-            group.await("the block", () -> restored.log.status().committed() >= index);
+            group.await("the block", () -> restored.hasCommitted(index));
             if (restored.hasLogged("old copy of the disk")) {
                 return true;
             }

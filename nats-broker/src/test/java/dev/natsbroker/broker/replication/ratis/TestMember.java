@@ -35,6 +35,12 @@ final class TestMember implements ReplicatedLog.Listener, ServerLog {
         return led != null;
     }
 
+    boolean hasCommitted(long index) {
+        return log.read(new LogMark(0, index - 1), 1)
+                .handle((piece, failure) -> failure == null && piece.end().index() >= index)
+                .join();
+    }
+
     boolean votes() {
         return log.status().voters().contains(name);
     }
