@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,7 +70,7 @@ class LoginsTest {
         assertThat(options.effectiveSystemAccount()).isEqualTo(publicKey(system));
         assertThat(options.authorization().operator().accounts()).containsOnlyKeys(publicKey(system));
         assertThat(options.authorization().operator().resolver())
-                .isEqualTo(new ResolverOptions(Path.of("/data/resolver"), false, false));
+                .isEqualTo(new ResolverOptions(Path.of("/data/resolver"), false, false, Duration.ofMinutes(2)));
     }
 
     @Test

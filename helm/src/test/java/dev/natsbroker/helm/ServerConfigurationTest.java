@@ -158,7 +158,7 @@ class ServerConfigurationTest {
                 check("config: {resolver: {enabled: true, merge: {type: full, interval: 2m, timeout: 5s}}}");
 
         assertThat(options.authorization().operator().resolver())
-                .isEqualTo(new ResolverOptions(Path.of("/data/resolver"), false, false));
+                .isEqualTo(new ResolverOptions(Path.of("/data/resolver"), false, false, Duration.ofMinutes(2)));
     }
 
     @Test
