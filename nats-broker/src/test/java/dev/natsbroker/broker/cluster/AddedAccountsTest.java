@@ -57,17 +57,19 @@ class AddedAccountsTest {
     private void expectMessagesEverywhere() {
         for (SimulatedServer from : network.servers()) {
             for (SimulatedServer to : network.servers()) {
+                // The interest of the pair before may still be on its way, so each pair has its own subject.
+                String subject = "news." + from.name() + "." + to.name();
                 SimulatedClient publisher = new SimulatedClient("p", from, "X");
                 SimulatedClient receiver = new SimulatedClient("r", to, "X");
-                receiver.subscribe("news", null);
+                receiver.subscribe(subject, null);
                 network.await(
                         "interest of " + to.name() + " at " + from.name(),
-                        () -> from.subjects("X").contains("news"));
+                        () -> from.subjects("X").contains(subject));
 
-                publisher.publish("news", null, "hi");
-                publisher.publish(SimulatedClient.FENCE, null, "end");
+                publisher.publish(subject, null, "hi");
+                publisher.publish(SimulatedClient.FENCE, null, subject);
 
-                receiver.readUntilFences(1, "end");
+                receiver.readUntilFences(1, subject);
                 assertThat(receiver.takeArrivals()).hasSize(1);
                 receiver.close();
                 publisher.close();
