@@ -79,7 +79,7 @@ class WorkerProcessTest {
     }
 
     @Test
-    void shouldNotBlameThePropertiesWhenItIsStoppedAtItsStart() throws Exception {
+    void shouldEndAndNotBlameThePropertiesWhenItIsStoppedAtItsStart() throws Exception {
         try (TestServer server = TestServer.startOwn()) {
             // given a worker that waits for its server
             server.stop();
@@ -91,6 +91,9 @@ class WorkerProcessTest {
                 worker.toHandle().destroy();
 
                 // then
+                assertThat(worker.waitFor(40, TimeUnit.SECONDS))
+                        .as("ended before its timeout")
+                        .isTrue();
                 assertThat(log.lines())
                         .noneMatch(line -> line.contains("set nats.servers") || line.contains("Check nats."));
             } finally {
@@ -102,6 +105,7 @@ class WorkerProcessTest {
     private static Process start(String url, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),
                 Worker.class.getName(),

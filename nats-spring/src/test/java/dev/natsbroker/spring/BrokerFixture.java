@@ -30,6 +30,8 @@ import org.springframework.util.FileSystemUtils;
  * stores, so each takes names of its own.
  */
 public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback {
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
     private final List<Channel> channels = new CopyOnWriteArrayList<>();
     private Path store;
@@ -87,13 +89,15 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
 
     /** A connection that is closed after the tests of the class. */
     public Connection connect() {
-        return connect("test");
+        return connect("test", PATIENCE);
     }
 
-    private Connection connect(String name) {
+    private Connection connect(String name, Duration timeout) {
         try {
-            Connection connection = Nats.connect(
-                    new Options.Builder(options()).connectionName(name).build());
+            Connection connection = Nats.connect(new Options.Builder(options())
+                    .connectionName(name)
+                    .connectionTimeout(timeout)
+                    .build());
             connections.add(connection);
             return connection;
         } catch (IOException e) {
@@ -118,7 +122,7 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
                 .server(url())
                 .reconnectWait(Duration.ofMillis(20))
                 .maxReconnects(-1)
-                .connectionTimeout(Duration.ofSeconds(20))
+                .connectionTimeout(PATIENCE)
                 .errorListener(new ErrorListener() {})
                 .build();
     }
@@ -130,7 +134,15 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
 
     /** The same with a name. */
     public NatsConnectionFactory connectionFactory(String name) {
-        Connection connection = connect(name);
+        return factoryOf(name, connect(name, PATIENCE));
+    }
+
+    /** A factory for tests that wait until a request has timed out. */
+    public NatsConnectionFactory impatientConnectionFactory() {
+        return factoryOf("default", connect("default", Duration.ofSeconds(5)));
+    }
+
+    private static NatsConnectionFactory factoryOf(String name, Connection connection) {
         return new NatsConnectionFactory() {
             @Override
             public String getName() {

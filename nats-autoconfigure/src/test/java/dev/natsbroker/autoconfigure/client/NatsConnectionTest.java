@@ -100,8 +100,9 @@ class NatsConnectionTest {
             contextRunner(verifying, "tls")
                     .withPropertyValues("nats.ssl.bundle=client")
                     .run(context -> assertThat(context).hasNotFailed());
+            // The client library notices the refusal only when its time is over.
             contextRunner(verifying, "tls")
-                    .withPropertyValues("nats.ssl.bundle=trusting")
+                    .withPropertyValues("nats.ssl.bundle=trusting", "nats.connect-timeout=3s")
                     .run(context -> assertThat(context).hasFailed());
             ClientFixture.stop(verifying);
         }

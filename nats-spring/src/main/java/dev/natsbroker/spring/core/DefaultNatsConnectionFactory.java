@@ -148,7 +148,7 @@ public final class DefaultNatsConnectionFactory
         } else if (settings.startup() == StartupMode.FAIL_FAST) {
             connectOnce();
         } else {
-            getConnection();
+            ExitWatch.during(this::getConnection, current::stop);
         }
     }
 

@@ -56,7 +56,7 @@ class CacheableTest {
         NatsCacheManager natsCacheManager() {
             PayloadConverters converters = new PayloadConverters();
             return new NatsCacheManager(
-                    new KeyValueTemplate(nats.connectionFactory(), converters),
+                    new KeyValueTemplate(nats.impatientConnectionFactory(), converters),
                     converters,
                     NatsCacheConfiguration.defaults());
         }

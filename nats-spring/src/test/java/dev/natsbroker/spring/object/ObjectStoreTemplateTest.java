@@ -323,9 +323,10 @@ class ObjectStoreTemplateTest {
         // given
         byte[] content = random(900_000);
         files.put("interrupted", content);
+        ObjectBucket impatient = new ObjectStoreTemplate(nats.impatientConnectionFactory()).bucket("files");
         try (InputStream away = failingAfter(300_000)) {
             // then
-            assertThatThrownBy(() -> files.put("away", away))
+            assertThatThrownBy(() -> impatient.put("away", away))
                     .isInstanceOf(NatsConnectionException.class)
                     .hasMessageContaining("'away'");
         } finally {
