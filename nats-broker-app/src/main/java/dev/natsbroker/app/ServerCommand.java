@@ -1,16 +1,14 @@
 package dev.natsbroker.app;
 
 import dev.natsbroker.app.process.SignalCommand;
+import dev.natsbroker.app.training.TrainingRun;
 import dev.natsbroker.broker.BrokerStartException;
 import dev.natsbroker.broker.BrokerVersion;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.CommandLine;
 import dev.natsbroker.broker.config.LoadedConfig;
 import dev.natsbroker.broker.config.SignalRequest;
-import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.runtime.UrlSecrets;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 
 /** What the command line asks for, carried out. */
 final class ServerCommand {
@@ -25,7 +23,7 @@ final class ServerCommand {
 
     /** Carries it out and returns the exit status; for a server, when it has stopped. */
     int run(String[] args) throws InterruptedException {
-        CommandLine commandLine = CommandLine.parse(TrainingRun.isWanted() ? TrainingRun.flags() : args);
+        CommandLine commandLine = CommandLine.parse(TrainingRun.isWanted() ? TrainingRun.prepare() : args);
         try {
             return switch (commandLine.action()) {
                 case RUN -> runServer(commandLine);
@@ -84,27 +82,13 @@ final class ServerCommand {
                 spring.runWhenAsked();
             }
             if (TrainingRun.isWanted()) {
-                train(server);
+                TrainingRun.train(server.broker());
             }
             server.awaitStopped();
             return DONE;
         } catch (BrokerStartException e) {
             server.log().fatal(String.valueOf(e.getMessage()));
             return FAILED;
-        }
-    }
-
-    private static void train(ServerProcess server) {
-        BrokerView view = server.broker().view();
-        try {
-            try {
-                new TrainingRun(view.clientAddress(), view.monitorAddress()).run();
-            } finally {
-                server.broker().stop();
-                TrainingRun.cleanUp();
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }

@@ -93,6 +93,7 @@ record LoginServices(
 
     /** How long others may take to decide: a little less than the clients' time, so that they learn that they were turned away. */
     static Duration patience(BrokerOptions options) {
-        return options.authTimeout().multipliedBy(9).dividedBy(10);
+        // The arithmetic of Duration would initialise BigDecimal, which costs a start 10 ms.
+        return Duration.ofMillis(options.authTimeout().toMillis() * 9 / 10);
     }
 }

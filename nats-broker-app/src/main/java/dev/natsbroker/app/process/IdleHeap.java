@@ -14,7 +14,7 @@ public final class IdleHeap {
     /** So many looks in a row must find the process quiet: stores release their memory in that time. */
     static final int QUIET_LOOKS = 3;
     /** Less processor time than that between two looks is quiet: one percent. */
-    static final Duration QUIET = INTERVAL.dividedBy(100);
+    static final Duration QUIET = Duration.ofNanos(INTERVAL.toNanos() / 100);
     /** Less garbage than that is not worth a collection. */
     static final long WORTH_BYTES = 32 << 20;
 

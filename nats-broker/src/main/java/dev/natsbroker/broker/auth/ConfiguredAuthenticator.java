@@ -219,10 +219,11 @@ public final class ConfiguredAuthenticator implements Authenticator {
     /** Whether the system account is the only one defined, and nothing is said about other clients: those may enter. */
     private static boolean hasOnlySystemUsers(BrokerOptions options) {
         String system = options.effectiveSystemAccount();
-        if (system == null || !options.authorization().equals(AuthorizationOptions.defaults())) {
-            return false;
-        }
-        return options.accounts().size() == 1 && options.accounts().containsKey(system);
+        // The comparison comes last because linking the equals of a record costs a start 10 ms.
+        return system != null
+                && options.accounts().size() == 1
+                && options.accounts().containsKey(system)
+                && options.authorization().equals(AuthorizationOptions.defaults());
     }
 
     private static User hiddenUser() {

@@ -1,4 +1,4 @@
-package dev.natsbroker.app;
+package dev.natsbroker.app.training;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,10 +22,14 @@ final class TrainingLoad {
     private static final int WINDOW = 64;
     private static final int REQUEST_ROUNDS = 2_000;
 
-    private final InetSocketAddress address;
+    private final InetSocketAddress publishers;
+    private final InetSocketAddress subscribers;
+    private int probes;
 
-    TrainingLoad(InetSocketAddress address) {
-        this.address = address;
+    /** Publishers and subscribers may connect to different servers of a cluster. */
+    TrainingLoad(InetSocketAddress publishers, InetSocketAddress subscribers) {
+        this.publishers = publishers;
+        this.subscribers = subscribers;
     }
 
     void run() throws IOException {
@@ -49,13 +53,14 @@ final class TrainingLoad {
         long deliveryLength = ("MSG " + subject + " 1 " + size + "\r\n").length() + size + 2L;
         List<Socket> sockets = new ArrayList<>();
         List<CompletableFuture<Void>> done = new ArrayList<>();
-        try (Socket publisher = connect("")) {
+        try (Socket publisher = connect(publishers, "")) {
             for (String queue : queues) {
-                Socket subscriber = connect("SUB " + subject + " " + queue + "1\r\n");
+                Socket subscriber = connect(subscribers, "SUB " + subject + " " + queue + "1\r\n");
                 sockets.add(subscriber);
                 done.add(CompletableFuture.runAsync(
                         () -> skip(subscriber, deliveryLength * BLOCK_MESSAGES * blocks), receivers));
             }
+            awaitInterest();
             byte[] block = block("PUB " + subject + " " + size + "\r\n" + "x".repeat(size) + "\r\n", BLOCK_MESSAGES);
             for (int i = 0; i < blocks; i++) {
                 publisher.getOutputStream().write(block);
@@ -75,8 +80,9 @@ final class TrainingLoad {
         String answer = "MSG load.inbox 1 2\r\nok\r\n";
         byte[] requests = block("PUB load.service load.inbox 2\r\nhi\r\n", WINDOW);
         byte[] answers = block("PUB load.inbox 2\r\nok\r\n", WINDOW);
-        try (Socket responder = connect("SUB load.service 1\r\n");
-                Socket requester = connect("SUB load.inbox 1\r\n")) {
+        try (Socket responder = connect(subscribers, "SUB load.service 1\r\n");
+                Socket requester = connect(publishers, "SUB load.inbox 1\r\n")) {
+            awaitInterest();
             CompletableFuture<Void> responding = CompletableFuture.runAsync(
                     () -> {
                         for (int i = 0; i < REQUEST_ROUNDS; i++) {
@@ -93,8 +99,20 @@ final class TrainingLoad {
         }
     }
 
-    private Socket connect(String subscribe) throws IOException {
-        Socket socket = new Socket(address.getAddress(), address.getPort());
+    /** Interest travels in order, so the publishers' server knows all subscriptions once it knows a later one. */
+    private void awaitInterest() throws IOException {
+        String subject = "load.probe." + ++probes;
+        try (Socket subscriber = connect(subscribers, "SUB " + subject + " 1\r\n");
+                Socket publisher = connect(publishers, "")) {
+            while (subscriber.getInputStream().available() == 0) {
+                write(publisher, block("PUB " + subject + " 0\r\n\r\n", 1));
+                barrier(publisher);
+            }
+        }
+    }
+
+    private static Socket connect(InetSocketAddress address, String subscribe) throws IOException {
+        Socket socket = TrainingSockets.connect(address);
         write(
                 socket,
                 ("CONNECT {\"verbose\":false,\"pedantic\":false}\r\n" + subscribe).getBytes(StandardCharsets.US_ASCII));

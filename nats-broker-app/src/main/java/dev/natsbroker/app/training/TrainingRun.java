@@ -1,7 +1,9 @@
-package dev.natsbroker.app;
+package dev.natsbroker.app.training;
 
+import dev.natsbroker.broker.NatsBroker;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,20 +24,25 @@ import org.jspecify.annotations.Nullable;
  * What a server does for itself while the JVM records what a start and the first messages need: the launcher's cache is made of
  * that record. Uses a port that nobody knows, and ends by itself.
  */
-final class TrainingRun {
-    /** Set by the launcher: {@code core} for a server without monitoring, {@code full} for one with all of it. */
+public final class TrainingRun {
+    /** Set by the launcher: {@code core} for a server without monitoring, {@code full} for one with it, {@code cluster} for one among others. */
     private static final String PROPERTY = "natsbroker.training";
 
-    /** Where the server that is watched keeps its streams; deleted at the end. */
-    private static final Path STORE = Path.of(
-            System.getProperty("java.io.tmpdir"),
-            "nats-training-" + ProcessHandle.current().pid());
-
-    private static final List<String> CORE_FLAGS =
-            List.of("-a", "127.0.0.1", "-p", "-1", "-js", "-sd", STORE.toString());
+    private static final String CONFIGURATION = """
+            listen: "127.0.0.1:-1"
+            max_payload: 1MB
+            write_deadline: "30s"
+            jetstream {}
+            accounts {
+              APP { jetstream: enabled, users: [{ user: app, password: app }] }
+              SYS { users: [{ user: sys, password: sys, permissions: { publish: { deny: [">"] } } }] }
+            }
+            system_account: SYS
+            no_auth_user: app
+            """;
 
     private static final int CLIENTS = 3;
-    private static final int TIMEOUT_MILLIS = 60_000;
+
     private static final String SESSION = """
             CONNECT {"verbose":false,"pedantic":false,"lang":"training","version":"1","headers":true,"no_responders":true}\r
             SUB train.* 1\r
@@ -57,44 +65,65 @@ final class TrainingRun {
     private static final List<String> PAGES = List.of(
             "/", "/varz", "/connz?subs=1", "/subsz", "/jsz", "/healthz", "/actuator/health", "/actuator/prometheus");
 
-    private final InetSocketAddress clients;
-    private final @Nullable InetSocketAddress pages;
+    private TrainingRun() {}
 
-    /** @param pages where the monitoring pages are, or null if the server has none */
-    TrainingRun(InetSocketAddress clients, @Nullable InetSocketAddress pages) {
-        this.clients = clients;
-        this.pages = pages;
-    }
-
-    static boolean isWanted() {
+    /** Whether this process was started to train. */
+    public static boolean isWanted() {
         return System.getProperty(PROPERTY) != null;
     }
 
-    /** The flags of the server that is watched. */
-    static String[] flags() {
-        Stream<String> monitoring =
-                "full".equals(System.getProperty(PROPERTY)) ? Stream.of("-m", "-1") : Stream.empty();
-        return Stream.concat(CORE_FLAGS.stream(), monitoring).toArray(String[]::new);
+    private static boolean isFor(String kind) {
+        return kind.equals(System.getProperty(PROPERTY));
     }
 
-    void run() throws IOException {
-        for (int i = 0; i < CLIENTS; i++) {
-            talk();
+    /** Writes the configuration file of the server that is watched, and returns its flags. */
+    public static String[] prepare() {
+        try {
+            Path file =
+                    Files.writeString(Files.createTempDirectory("nats-training").resolve("nats.conf"), CONFIGURATION);
+            Stream<String> flags = Stream.of("-c", file.toString(), "-sd", String.valueOf(file.getParent()));
+            return Stream.concat(flags, isFor("core") ? Stream.empty() : Stream.of("-m", "-1"))
+                    .toArray(String[]::new);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        new TrainingLoad(clients).run();
-        new TrainingStreams(clients).run();
+    }
+
+    /** Uses the server that was started with these flags, stops it, and deletes its files. */
+    public static void train(NatsBroker server) {
+        Path folder = Objects.requireNonNull(server.options().jetStream().storeDirectory());
+        try {
+            try {
+                use(server, folder);
+            } finally {
+                server.stop();
+                Files.walkFileTree(folder, new Removal());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void use(NatsBroker server, Path folder) throws IOException {
+        InetSocketAddress clients = server.view().clientAddress();
+        for (int i = 0; i < CLIENTS; i++) {
+            talk(clients);
+        }
+        InetSocketAddress pages = server.view().monitorAddress();
         if (pages != null) {
             for (String page : PAGES) {
                 read(URI.create("http://127.0.0.1:" + pages.getPort() + page).toURL());
             }
         }
-    }
-
-    /** Deletes what the server has kept; to be called when it has stopped. */
-    static void cleanUp() throws IOException {
-        if (Files.exists(STORE)) {
-            Files.walkFileTree(STORE, new Removal());
+        if (isFor("cluster")) {
+            TrainingCluster.run(folder);
+        } else {
+            new TrainingLoad(clients, clients).run();
+            new TrainingStreams(clients, 1).run();
         }
+        // Most starts find a store.
+        server.stop();
+        NatsBroker.start(server.options()).stop();
     }
 
     /** Deletes files that somebody else may be deleting, too: the store may still be removing a deleted stream. */
@@ -133,10 +162,8 @@ final class TrainingRun {
         }
     }
 
-    private void talk() throws IOException {
-        try (Socket socket = new Socket()) {
-            socket.connect(clients, TIMEOUT_MILLIS);
-            socket.setSoTimeout(TIMEOUT_MILLIS);
+    private static void talk(InetSocketAddress clients) throws IOException {
+        try (Socket socket = TrainingSockets.connect(clients)) {
             socket.getOutputStream().write(SESSION.getBytes(StandardCharsets.US_ASCII));
             StringBuilder received = new StringBuilder();
             while (received.indexOf("PONG") < 0) {

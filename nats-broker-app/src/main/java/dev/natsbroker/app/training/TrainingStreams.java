@@ -1,4 +1,4 @@
-package dev.natsbroker.app;
+package dev.natsbroker.app.training;
 
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -28,15 +28,17 @@ final class TrainingStreams {
     private static final String INBOX = "train.inbox";
 
     private final InetSocketAddress address;
+    private final int replicas;
 
-    TrainingStreams(InetSocketAddress address) {
+    TrainingStreams(InetSocketAddress address, int replicas) {
         this.address = address;
+        this.replicas = replicas;
     }
 
     void run() throws IOException {
         try (Client client = new Client(address)) {
-            client.create("FILES", "file");
-            client.create("MEMORY", "memory");
+            client.create("FILES", "file", replicas);
+            client.create("MEMORY", "memory", replicas);
             for (String stream : List.of("files", "memory", "files")) {
                 client.publish(stream, ROUNDS, 128, 1, 0);
                 client.publish(stream, ROUNDS, 128, 1, PIPELINED);
@@ -49,7 +51,7 @@ final class TrainingStreams {
             client.pull("MEMORY", ROUNDS / 4);
             client.get("FILES", ROUNDS / 2, 1000);
             client.ask("$JS.API.STREAM.INFO.FILES", "");
-            client.ask("$JS.API.STREAM.DELETE.FILES", "");
+            client.ask("$JS.API.STREAM.PURGE.FILES", "{\"keep\":100}");
             client.ask("$JS.API.STREAM.DELETE.MEMORY", "");
         }
     }
@@ -60,18 +62,18 @@ final class TrainingStreams {
         private long ids;
 
         Client(InetSocketAddress address) throws IOException {
-            socket = new Socket(address.getAddress(), address.getPort());
+            socket = TrainingSockets.connect(address);
             in = new BufferedInputStream(socket.getInputStream(), 64 << 10);
             send("CONNECT {\"verbose\":false,\"pedantic\":false,\"headers\":true,\"no_responders\":true}\r\nSUB "
                     + INBOX + " 1\r\n");
         }
 
-        void create(String name, String storage) throws IOException {
+        void create(String name, String storage, int replicas) throws IOException {
             String subject = name.toLowerCase(Locale.ROOT);
             ask(
                     "$JS.API.STREAM.CREATE." + name,
                     "{\"name\":\"" + name + "\",\"subjects\":[\"" + subject + ".>\"],\"storage\":\"" + storage
-                            + "\",\"allow_direct\":true}");
+                            + "\",\"allow_direct\":true,\"num_replicas\":" + replicas + "}");
         }
 
         void ask(String subject, String body) throws IOException {
