@@ -26,6 +26,7 @@ final class ClusterDispatch {
     private static final Duration REPLICA_PATIENCE = Duration.ofMillis(1_200);
 
     private static final Duration OFFLINE_PATIENCE = Duration.ofMillis(500);
+    private static final Duration SUCCESSOR_PATIENCE = Duration.ofMillis(500);
     private static final int WAITING_MAX = 1_024;
     private static final int WAITING_BYTES_MAX = 16 << 20;
 
@@ -103,10 +104,13 @@ final class ClusterDispatch {
             refuse(endpoint, request);
             return;
         }
+        StreamRecord stream = streamOf(endpoint, request);
+        boolean wasOwn =
+                stream != null && ClusterEndpoints.memberOf(node).inquiries().restsHere(stream);
         waiting++;
         waitingBytes += request.size();
         node.attempts()
-                .await(patienceFor(streamOf(endpoint, request)), () -> leaderFor(endpoint, request) != Leader.NONE)
+                .await(patienceFor(stream), () -> leaderFor(endpoint, request) != Leader.NONE)
                 .thenRun(() -> {
                     waiting--;
                     waitingBytes -= request.size();
@@ -116,8 +120,20 @@ final class ClusterDispatch {
                         answer(endpoint, request);
                     } else if (leader != Leader.OTHER) {
                         refuse(endpoint, request);
+                    } else if (wasOwn) {
+                        refuseLate(endpoint, request);
                     }
                 });
+    }
+
+    /** The successor has left the request to this server if it came before the news of the hand-over. If not, its answer is the first. */
+    private void refuseLate(ApiEndpoint endpoint, ApiRequest request) {
+        node.attempts()
+                .pace()
+                .after(
+                        SUCCESSOR_PATIENCE,
+                        context.lane(),
+                        () -> queue.accept(endpoint.answeredBy(same -> Attempts.unavailable()), request));
     }
 
     private Duration patienceFor(@Nullable StreamRecord stream) {

@@ -81,6 +81,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         cluster.answer(Adoption.ADOPT, new StreamDecisions(meta)::adopt);
         cluster.answer(MoveTarget.ADVANCE, new MoveDecisions(meta)::advance);
         new MoveSource(cluster, homes).start();
+        new RequestDrain(cluster).start();
         inquiries.start();
         metaSeat.open();
         fenceLocalStreams();

@@ -6,7 +6,6 @@ import dev.natsbroker.broker.jetstream.group.GroupLead;
 import dev.natsbroker.broker.jetstream.meta.Site;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.model.ClusterInfo;
-import dev.natsbroker.broker.jetstream.peer.Attempts;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -18,6 +17,7 @@ final class GroupHome extends Home {
     private final Seat seat;
     private final GroupLead lead;
     private final Instant since;
+    private CompletableFuture<Void> handingOver = CompletableFuture.completedFuture(null);
     private boolean isResting;
 
     GroupHome(ClusterContext cluster, Seat seat, GroupLead lead) {
@@ -40,15 +40,32 @@ final class GroupHome extends Home {
         return isResting;
     }
 
-    /** Stops the streams, and makes another server the leader once all that they have done is committed. */
-    CompletableFuture<Void> handOver(String server) {
-        if (isResting) {
-            return Attempts.unavailable();
+    /**
+     * Lets the streams take what is on its way to them, stops them, and makes another server the leader once all that they have done is committed.
+     * Joins a hand-over that has begun.
+     *
+     * @param onChange is notified when the streams are not served any more, and if they have to be served again
+     */
+    CompletableFuture<Void> handOver(String server, Runnable onChange) {
+        if (!isHandingOver()) {
+            handingOver = cluster.onControl(lead.withdraw())
+                    .thenCompose(withdrawn -> new RequestDrain(cluster).await())
+                    .thenCompose(drained -> {
+                        isResting = true;
+                        onChange.run();
+                        return cluster.onControl(lead.rest());
+                    })
+                    .thenCompose(rested -> seat.handOver(server))
+                    .whenComplete((done, failure) -> {
+                        isResting = failure == null; // the news that the term has ended may come later
+                        onChange.run();
+                    });
         }
-        isResting = true;
-        return cluster.onControl(lead.rest())
-                .thenCompose(rested -> seat.handOver(server))
-                .whenComplete((done, failure) -> isResting = false);
+        return handingOver;
+    }
+
+    boolean isHandingOver() {
+        return isResting || !handingOver.isDone();
     }
 
     @Override

@@ -39,6 +39,9 @@ public final class Leadership {
         if (!(homes.require(key).home() instanceof GroupHome home)) {
             return CompletableFuture.completedFuture(true);
         }
+        if (home.isHandingOver()) {
+            return Attempts.unavailable();
+        }
         return handOver(home, successor(home.seat(), wanted)).thenCompose(done -> awaitSuccessor(home.seat()));
     }
 
@@ -70,9 +73,7 @@ public final class Leadership {
     }
 
     private CompletableFuture<Void> handOver(GroupHome home, String server) {
-        CompletableFuture<Void> handedOver = home.handOver(server);
-        onChange.run();
-        return refused(handedOver.whenComplete((done, failure) -> onChange.run()));
+        return refused(home.handOver(server, onChange));
     }
 
     private static CompletableFuture<Void> refused(CompletableFuture<Void> handOver) {

@@ -81,6 +81,12 @@ public final class StreamInquiries {
         return homes.running(key) != null;
     }
 
+    /** Whether this server has stopped the stream to hand it over. */
+    public boolean restsHere(StreamRecord stream) {
+        GroupHome home = homes.led().get(stream.site().group());
+        return home != null && home.isResting();
+    }
+
     /** Completes once it is sure that this server still leads the stream, so that it knows every acknowledged message. */
     public CompletableFuture<Boolean> confirmLead(StreamKey key) {
         return cluster.onControl(homes.require(key).home().confirm());

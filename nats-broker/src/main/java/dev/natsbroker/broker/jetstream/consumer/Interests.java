@@ -20,7 +20,7 @@ final class Interests {
 
     void subscribe(LaneReceiver next, LaneReceiver acks, LaneReceiver flowControl) {
         String name = context.streamName + "." + context.name;
-        add("$JS.API.CONSUMER.MSG.NEXT." + name, next);
+        subscriptions.add(context.host.serve("$JS.API.CONSUMER.MSG.NEXT." + name, null, next));
         if (context.hasAckSubjects()) {
             add("$JS.ACK." + name + ".>", acks);
         }

@@ -33,6 +33,8 @@ final class AccountOnLane implements StreamHost {
     private final MessageHeap heap;
     private final Publisher publisher;
     private final Replicas replicas;
+    private final ServedSubjects served;
+    private boolean isWithdrawn;
 
     AccountOnLane(
             Account account,
@@ -49,6 +51,7 @@ final class AccountOnLane implements StreamHost {
         this.limits = limits;
         this.resources = resources;
         this.heap = heap;
+        this.served = new ServedSubjects(account.interest(), lane.intake());
         this.publisher = lane.publishers().of(account);
     }
 
@@ -96,7 +99,23 @@ final class AccountOnLane implements StreamHost {
     }
 
     @Override
+    public Subscription serve(String subject, @Nullable String queue, LaneReceiver receiver) {
+        Subscription subscription = subscribe(subject, queue, receiver);
+        if (isReplicated()) {
+            served.add(subscription, receiver);
+        }
+        return subscription;
+    }
+
+    @Override
+    public void withdraw() {
+        isWithdrawn = true;
+        served.withdraw();
+    }
+
+    @Override
     public void unsubscribe(Subscription subscription) {
+        served.remove(subscription);
         account.interest().remove(subscription);
     }
 
@@ -125,7 +144,8 @@ final class AccountOnLane implements StreamHost {
 
     @Override
     public boolean claimLease(Runnable retry) {
-        return replicas.storage.claimLease(retry);
+        // The acknowledgement of what is delivered just before a hand-over would find nobody.
+        return !isWithdrawn && replicas.storage.claimLease(retry);
     }
 
     @Override

@@ -172,6 +172,13 @@ public final class StreamCopy {
         return running != null && running.stream().purges().isRunning();
     }
 
+    /** Has other servers stop sending requests to the stream; {@link #stop} has to follow. */
+    public void withdraw() {
+        if (running != null) {
+            running.stream().host().withdraw();
+        }
+    }
+
     /** Stops the stream if it runs; it can be started again, here or elsewhere. */
     public void stop() {
         end(consumers -> unstored = consumers.resign().stream()

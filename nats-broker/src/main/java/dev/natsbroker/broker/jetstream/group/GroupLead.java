@@ -79,6 +79,14 @@ public final class GroupLead {
         });
     }
 
+    /** Has other servers stop sending requests to the streams; {@link #rest} has to follow. */
+    public CompletableFuture<Boolean> withdraw() {
+        return act(0, () -> {
+            stores.copies().forEach(StreamCopy::withdraw);
+            return CompletableFuture.completedFuture(true);
+        });
+    }
+
     /** Stops all streams; completes when everything that they have done is committed. */
     public CompletableFuture<Boolean> rest() {
         return act(0, () -> {

@@ -3,65 +3,31 @@ package dev.natsbroker.broker.jetstream.stream;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
-import dev.natsbroker.broker.jetstream.stream.core.ReadableStream;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
-import dev.natsbroker.broker.jetstream.stream.read.DirectGet;
-import dev.natsbroker.broker.message.Subscription;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Answers direct gets from the store of a follower, which holds only what is committed. Owned by the lane. */
-public final class ReplicaReader implements ReadableStream {
+public final class ReplicaReader extends HostedStream {
 
-    private final StreamLane lane;
-    private final StreamHost host;
-    private final StreamConfig config;
-    private final StreamStore store;
-    private final List<Subscription> subscriptions = new ArrayList<>();
+    private final DirectSubscriptions direct;
 
     /** Begins to answer. */
     public ReplicaReader(StreamLane lane, StreamHost host, StreamConfig config, StreamStore store) {
-        this.lane = lane;
-        this.host = host;
-        this.config = config;
-        this.store = store;
-        DirectGet gets = new DirectGet(this);
-        String subject = StreamSubscriptions.DIRECT_PREFIX + config.name();
-        subscriptions.add(host.subscribe(subject, StreamSubscriptions.DIRECT_QUEUE, gets.requests()));
-        subscriptions.add(host.subscribe(subject + ".>", StreamSubscriptions.DIRECT_QUEUE, gets.lastBySubject()));
+        super(lane, host, config, store);
+        this.direct = new DirectSubscriptions(this);
+        direct.answerFor(Set.of(config.name()));
     }
 
     /** Answers no more. */
     public void close() {
-        subscriptions.forEach(host::unsubscribe);
-        subscriptions.clear();
-    }
-
-    @Override
-    public StreamConfig config() {
-        return config;
-    }
-
-    @Override
-    public StreamLane lane() {
-        return lane;
-    }
-
-    @Override
-    public StreamHost host() {
-        return host;
-    }
-
-    @Override
-    public StreamStore store() {
-        return store;
+        direct.answerFor(Set.of());
     }
 
     @Override
     public boolean isActive() {
-        return !subscriptions.isEmpty();
+        return direct.isAnswering();
     }
 
     @Override

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The parts: {@link Ingest} (from a message to a stored one), {@link StreamCommit} (what is answered when), {@link AgeLimit},
  * {@link InterestRetention}, {@link DirectGet}, and {@link StreamOperations} (what the API asks for).
  */
-public final class Stream implements StreamContext, LaneReceiver {
+public final class Stream extends HostedStream implements StreamContext, LaneReceiver {
     private static final byte[] EVERYTHING = {'>'};
     private static final int LISTENERS_OF_A_UNIT = 8;
 
@@ -47,9 +47,6 @@ public final class Stream implements StreamContext, LaneReceiver {
         CLOSED
     }
 
-    private final StreamLane lane;
-    private final StreamHost host;
-    private final StreamStore store;
     private final Instant created;
     private final List<StreamListener> listeners = new ArrayList<>();
     private final MessageTimes times;
@@ -65,17 +62,13 @@ public final class Stream implements StreamContext, LaneReceiver {
     private final StreamOperations operations;
     private final StreamOrigins origins;
     private final MessageSchedules schedules;
-    private volatile StreamConfig config;
     private @Nullable ReadyFilter ready;
     private Phase phase = Phase.NEW;
 
     /** A stream over {@code store}; takes nothing before {@link #start}. */
     public Stream(StreamLane lane, StreamHost host, StreamConfig config, Instant created, StreamStore store) {
-        this.lane = lane;
-        this.host = host;
-        this.config = config;
+        super(lane, host, config, store);
         this.created = created;
-        this.store = store;
         this.times = new MessageTimes(this);
         this.ids = new MessageIds(this);
         this.usage = new UsageReport(this);
@@ -134,29 +127,9 @@ public final class Stream implements StreamContext, LaneReceiver {
         }
     }
 
-    @Override
-    public StreamConfig config() {
-        return config;
-    }
-
     /** When it was created; any thread may ask. */
     public Instant created() {
         return created;
-    }
-
-    @Override
-    public StreamLane lane() {
-        return lane;
-    }
-
-    @Override
-    public StreamHost host() {
-        return host;
-    }
-
-    @Override
-    public StreamStore store() {
-        return store;
     }
 
     @Override
@@ -332,6 +305,8 @@ public final class Stream implements StreamContext, LaneReceiver {
     public void receive(Message message) {
         if (phase == Phase.ACTIVE) {
             ingest.receive(message);
+        } else if (host.isReplicated()) {
+            commit.tooLate(message.buffer(), message.replyOffset(), message.replyLength());
         }
     }
 

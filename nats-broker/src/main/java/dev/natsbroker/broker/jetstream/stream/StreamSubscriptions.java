@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream;
 
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.jetstream.stream.read.DirectGet;
 import dev.natsbroker.broker.message.Subscription;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -13,24 +12,19 @@ import java.util.concurrent.CompletableFuture;
 
 /** What a stream listens to: its subjects, and direct gets if it answers them. Owned by the lane. */
 final class StreamSubscriptions {
-    /** All servers that can answer a direct get are one queue group. */
-    static final String DIRECT_QUEUE = "_sys_";
-
-    static final String DIRECT_PREFIX = "$JS.API.DIRECT.GET.";
 
     /** What a subscription costs, in the units of {@link dev.natsbroker.broker.jetstream.store.Steps#step}. */
     private static final int COST = 4;
 
     private final Stream stream;
-    private final DirectGet directGet;
+    private final DirectSubscriptions direct;
     private final Map<String, Subscription> subjects = new LinkedHashMap<>();
     private CompletableFuture<Void> listening = CompletableFuture.completedFuture(null);
     private boolean answersForOrigin;
-    private final Map<String, Subscription> direct = new LinkedHashMap<>();
 
     StreamSubscriptions(Stream stream) {
         this.stream = stream;
-        this.directGet = new DirectGet(stream);
+        this.direct = new DirectSubscriptions(stream);
     }
 
     /** Does what the configuration says. */
@@ -47,12 +41,7 @@ final class StreamSubscriptions {
                 && config.mirror().external() == null) {
             wantedDirect.add(config.mirror().name());
         }
-        drop(
-                direct,
-                wantedDirect.stream()
-                        .flatMap(name -> java.util.stream.Stream.of(name, name + ".>"))
-                        .collect(java.util.stream.Collectors.toSet()));
-        wantedDirect.forEach(this::answerDirect);
+        direct.answerFor(wantedDirect);
     }
 
     /** Fulfilled when the stream listens to what was wanted last. */
@@ -84,7 +73,7 @@ final class StreamSubscriptions {
     private void change(String subject) {
         Subscription present = subjects.remove(subject);
         if (present == null) {
-            subjects.put(subject, stream.host().subscribe(subject, null, stream));
+            subjects.put(subject, stream.host().serve(subject, null, stream));
         } else {
             stream.host().unsubscribe(present);
         }
@@ -98,27 +87,9 @@ final class StreamSubscriptions {
         }
     }
 
-    private void answerDirect(String name) {
-        direct.computeIfAbsent(
-                name, end -> stream.host().subscribe(DIRECT_PREFIX + end, DIRECT_QUEUE, directGet.requests()));
-        direct.computeIfAbsent(
-                name + ".>",
-                end -> stream.host().subscribe(DIRECT_PREFIX + end, DIRECT_QUEUE, directGet.lastBySubject()));
-    }
-
-    private void drop(Map<String, Subscription> present, Set<String> wanted) {
-        present.entrySet().removeIf(entry -> {
-            boolean gone = !wanted.contains(entry.getKey());
-            if (gone) {
-                stream.host().unsubscribe(entry.getValue());
-            }
-            return gone;
-        });
-    }
-
     /** Listens to nothing any more. */
     void close() {
         listenTo(Set.of());
-        drop(direct, Set.of());
+        direct.answerFor(Set.of());
     }
 }

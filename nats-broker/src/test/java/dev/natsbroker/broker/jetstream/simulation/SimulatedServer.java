@@ -65,7 +65,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
     long pausedUntil;
 
     private final World world;
-    private final Account account = new Account("A", false);
+    final Account account = new Account("A", false);
     private final Map<String, Receiver> receivers = new HashMap<>();
     /** When the last message arrives at each server: none overtakes it. */
     private final Map<String, Long> arrivals = new HashMap<>();

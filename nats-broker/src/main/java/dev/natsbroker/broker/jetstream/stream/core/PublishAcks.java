@@ -17,6 +17,7 @@ final class PublishAcks {
     static final byte[] NO_REPLY = {};
 
     private static final byte[] NOTHING = {};
+    private static final byte[] NO_RESPONDERS = ascii("NATS/1.0 503\r\n\r\n");
     private static final byte[] TOO_MANY = ascii("NATS/1.0 429 Too Many Requests\r\n\r\n");
 
     private final StreamHost host;
@@ -53,6 +54,11 @@ final class PublishAcks {
     /** The answer to a message that came while too much was waiting. */
     void tooMany(byte[] reply, int offset, int length) {
         send(TOO_MANY, text(JetStreamError.STREAM_TOO_MANY_REQUESTS.toError()), reply, offset, length);
+    }
+
+    /** What the publisher would have got without a stream; clients try again after it. */
+    void noResponders(byte[] reply, int offset, int length) {
+        send(NO_RESPONDERS, NOTHING, reply, offset, length);
     }
 
     private byte[] text(ApiError error) {

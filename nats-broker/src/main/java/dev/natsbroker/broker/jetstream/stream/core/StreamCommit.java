@@ -127,6 +127,19 @@ public final class StreamCommit implements CommitQueue.Waiting {
         }
     }
 
+    /** The message has waited for the lane while the stream stopped. If this leader was deposed, the next one may have got it as well. */
+    public void tooLate(byte[] reply, int offset, int length) {
+        if (length == 0 || stream.config().noAck()) {
+            return;
+        }
+        ApiError deposed = queue.failure();
+        if (deposed == null) {
+            acks.noResponders(reply, offset, length);
+        } else {
+            acks.refused(deposed, reply, offset, length);
+        }
+    }
+
     /** Acknowledges {@code sequence} with further fields, once all that was stored so far is durable. */
     public void answered(long sequence, String furtherFields, byte[] reply, int offset, int length) {
         if (length > 0 && !stream.config().noAck()) {

@@ -34,6 +34,14 @@ public interface StreamHost {
      */
     Subscription subscribe(String subject, @Nullable String queue, LaneReceiver receiver);
 
+    /** The same for requests that the stream's next leader can answer as well: other servers stop sending them before a hand-over. */
+    default Subscription serve(String subject, @Nullable String queue, LaneReceiver receiver) {
+        return subscribe(subject, queue, receiver);
+    }
+
+    /** The stream will stop in a moment: it still gets the requests that are on their way, and has no {@linkplain #claimLease lease} any more. */
+    default void withdraw() {}
+
     /** Ends a subscription; a message that is on its way may still arrive. */
     void unsubscribe(Subscription subscription);
 

@@ -56,7 +56,7 @@ public final class DirectGet {
     }
 
     private void request(Message message) {
-        if (!stream.isActive() || !message.hasReply()) {
+        if (!admit(message)) {
             return;
         }
         MessageGetRequest request = null;
@@ -77,6 +77,14 @@ public final class DirectGet {
         }
     }
 
+    /** Returns whether to answer. A request that has waited while the stream stopped here is told so: another server may answer the next one. */
+    private boolean admit(Message message) {
+        if (message.hasReply() && !stream.isActive() && stream.host().isReplicated()) {
+            status(NO_RESPONDERS, message);
+        }
+        return message.hasReply() && stream.isActive();
+    }
+
     private void batch(MessageGetRequest request, Message message) {
         byte[] reply = replyOf(message);
         long last = stream.store().lastSequence();
@@ -88,7 +96,7 @@ public final class DirectGet {
     }
 
     private void lastBySubject(Message message) {
-        if (!stream.isActive() || !message.hasReply()) {
+        if (!admit(message)) {
             return;
         }
         boolean withoutHeaders = false;

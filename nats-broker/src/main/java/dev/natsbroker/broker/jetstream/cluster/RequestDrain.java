@@ -1,0 +1,29 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.peer.Call;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Waits for the requests that other servers have sent before they learned that a subscription has ended. Used on the control lane. */
+record RequestDrain(ClusterContext cluster) {
+    private static final Call<Boolean, Boolean> ECHO = new Call<>("echo", Boolean.class, Boolean.class);
+
+    /** A server that hangs must not use up the two retries of 250 ms that clients make. */
+    private static final Duration PATIENCE = Duration.ofMillis(250);
+
+    /** Accounts have other connections than the echo, and leaf nodes are further away. */
+    private static final Duration MARGIN = Duration.ofMillis(50);
+
+    void start() {
+        cluster.answer(ECHO, CompletableFuture::completedFuture);
+    }
+
+    /** Never fails: the refusal of an older server has made the same round trip. */
+    CompletableFuture<Void> await() {
+        CompletableFuture<?> echoes = CompletableFuture.allOf(cluster.roster().online().keySet().stream()
+                .map(server -> cluster.ask(server, ECHO, true).exceptionally(failure -> false))
+                .toArray(CompletableFuture[]::new));
+        return CompletableFuture.anyOf(echoes, cluster.pace().pause(PATIENCE, cluster.control()))
+                .thenCompose(over -> cluster.pace().pause(MARGIN, cluster.control()));
+    }
+}

@@ -1,0 +1,55 @@
+package dev.natsbroker.broker.jetstream.engine;
+
+import dev.natsbroker.broker.account.Interest;
+import dev.natsbroker.broker.lane.LaneIntake;
+import dev.natsbroker.broker.lane.LaneReceiver;
+import dev.natsbroker.broker.message.Subscription;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The subscriptions by which a replicated stream and its consumers get requests. A request that another server has sent is dropped silently if
+ * the subscription has ended when it arrives, so that the other servers are told first. Owned by the lane.
+ */
+final class ServedSubjects {
+    private final Interest interest;
+    private final LaneIntake intake;
+    private final Map<Subscription, LaneReceiver> announced = new LinkedHashMap<>();
+    private final Map<Subscription, Subscription> standIns = new HashMap<>();
+
+    ServedSubjects(Interest interest, LaneIntake intake) {
+        this.interest = interest;
+        this.intake = intake;
+    }
+
+    void add(Subscription subscription, LaneReceiver receiver) {
+        announced.put(subscription, receiver);
+    }
+
+    void remove(Subscription subscription) {
+        announced.remove(subscription);
+        Subscription standIn = standIns.remove(subscription);
+        if (standIn != null) {
+            interest.remove(standIn);
+        }
+    }
+
+    /** Ends the subscriptions for other servers only. */
+    void withdraw() {
+        announced.forEach(this::withdraw);
+        announced.clear();
+    }
+
+    private void withdraw(Subscription subscription, LaneReceiver receiver) {
+        if (subscription.queue() == null) {
+            interest.weigh(subscription, 0); // replacing it would miss a message, or take one twice
+        } else { // a member without weight is never drawn
+            Subscription standIn = new Subscription(
+                    intake.localSinkOf(receiver), subscription.subject(), subscription.queue(), subscription.sid());
+            standIns.put(subscription, standIn);
+            interest.add(standIn);
+            interest.remove(subscription);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package dev.natsbroker.broker.jetstream.stream;
+
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.store.StreamStore;
+import dev.natsbroker.broker.jetstream.stream.core.ReadableStream;
+import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
+import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
+
+/** What a running stream and a replica that only reads have in common. Owned by the lane; any thread may ask for the configuration. */
+abstract class HostedStream implements ReadableStream {
+    final StreamLane lane;
+    final StreamHost host;
+    final StreamStore store;
+    volatile StreamConfig config;
+
+    HostedStream(StreamLane lane, StreamHost host, StreamConfig config, StreamStore store) {
+        this.lane = lane;
+        this.host = host;
+        this.config = config;
+        this.store = store;
+    }
+
+    @Override
+    public StreamLane lane() {
+        return lane;
+    }
+
+    @Override
+    public StreamHost host() {
+        return host;
+    }
+
+    @Override
+    public StreamConfig config() {
+        return config;
+    }
+
+    @Override
+    public StreamStore store() {
+        return store;
+    }
+}
