@@ -36,7 +36,7 @@ record ApiEndpoint(
     /** For lists, and for what tells of many subjects or messages. */
     static final int HEAVY = 64;
 
-    private static final int BYTES_OF_UNIT = 4 << 10;
+    static final int BYTES_OF_UNIT = 4 << 10;
 
     /** For single messages, and lists of names. */
     static final int MEDIUM = 16;

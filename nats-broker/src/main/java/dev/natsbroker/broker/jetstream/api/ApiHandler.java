@@ -12,4 +12,9 @@ interface ApiHandler {
      * @throws dev.natsbroker.broker.json.GoJsonException if the body is none for this request
      */
     CompletionStage<ApiResponse> handle(ApiRequest request);
+
+    /** A request has reached the server of a cluster that answers it, and may have to wait for its turn. Returns who answers it then. */
+    default ApiHandler arrived(ApiRequest request) {
+        return this;
+    }
 }

@@ -27,7 +27,7 @@ final class ApiQueue {
 
     private static final int SHORT = 64;
 
-    /** One request: {@code weight} is 0 until it begins. */
+    /** One request: {@code weight} is 0 unless it is worked on. */
     static final class Entry {
         private final ApiEndpoint endpoint;
         private final ApiRequest request;
@@ -172,8 +172,25 @@ final class ApiQueue {
         all.running += weight;
         sender.load.running += weight;
         giveTurn(sender);
+        entry.request.answerBytes().thenAcceptAsync(bytes -> lighten(entry, bytes), lane);
         work.accept(entry);
         return true;
+    }
+
+    /** A small answer that waits for a commit leaves its room to others, which can wait for the same commit. */
+    private void lighten(Entry entry, int answerBytes) {
+        int spare = entry.weight - 1 - answerBytes / ApiEndpoint.BYTES_OF_UNIT;
+        if (spare > 0) {
+            release(entry, spare);
+            giveTurn(entry.sender);
+            beginNext();
+        }
+    }
+
+    private void release(Entry entry, int weight) {
+        entry.weight -= weight;
+        all.running -= weight;
+        entry.sender.load.running -= weight;
     }
 
     /**
@@ -185,8 +202,7 @@ final class ApiQueue {
         Sender sender = entry.sender;
         all.add(entry, -1);
         sender.load.add(entry, -1);
-        all.running -= entry.weight;
-        sender.load.running -= entry.weight;
+        release(entry, entry.weight);
         if (sender.load.isNothing()) {
             senders.remove(sender.key);
         } else if (pauseNanos > 0 && !sender.isPaused) {

@@ -12,6 +12,7 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageOrigin;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -34,6 +35,7 @@ final class ApiRequest {
     private final byte[] headers;
     private final byte[] body;
     private final @Nullable MessageOrigin origin;
+    private final CompletableFuture<Integer> answerBytes = new CompletableFuture<>();
 
     ApiRequest(ServedAccount served, Message message) {
         byte[] bytes = message.buffer();
@@ -161,6 +163,11 @@ final class ApiRequest {
     @Nullable
     ClientInfo client() {
         return origin == null ? null : new ClientInfo(origin.describe(), served.serverName());
+    }
+
+    /** A handler completes this, on any lane, if it knows about how large its answer is long before it may give it. */
+    CompletableFuture<Integer> answerBytes() {
+        return answerBytes;
     }
 
     /** The value of a header, or null. */

@@ -92,10 +92,10 @@ final class ClusterDispatch {
 
     /** The stream may stop while the request waits for its turn: that must not look as if it was deleted. */
     private void answer(ApiEndpoint endpoint, ApiRequest request) {
+        ApiHandler handler = endpoint.handler().arrived(request);
         queue.accept(
-                endpoint.answeredBy(same -> leaderFor(endpoint, same) == Leader.SELF
-                        ? endpoint.handler().handle(same)
-                        : Attempts.unavailable()),
+                endpoint.answeredBy(same ->
+                        leaderFor(endpoint, same) == Leader.SELF ? handler.handle(same) : Attempts.unavailable()),
                 request);
     }
 

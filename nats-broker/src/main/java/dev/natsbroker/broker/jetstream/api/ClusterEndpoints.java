@@ -2,11 +2,8 @@ package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
-import dev.natsbroker.broker.jetstream.meta.StreamKey;
-import dev.natsbroker.broker.jetstream.peer.Attempts;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletionStage;
 
 /** The endpoints of a server in a cluster: those of a single server, some of them with other handlers. */
 final class ClusterEndpoints {
@@ -53,7 +50,7 @@ final class ClusterEndpoints {
                         ofMeta(single, request -> peers.removePeer(single, request));
                     case "STREAM.LEADER.STEPDOWN.*", "CONSUMER.LEADER.STEPDOWN.*.*" ->
                         single.answeredBy(request -> peers.stepDown(single, request));
-                    case "STREAM.MSG.GET.*" -> single.answeredBy(request -> afterConfirming(node, single, request));
+                    case "STREAM.MSG.GET.*" -> single.answeredBy(new ConfirmedRead(node, single));
                     default -> single;
                 })
                 .toList();
@@ -65,18 +62,6 @@ final class ClusterEndpoints {
 
     private static ApiEndpoint ofMeta(ApiEndpoint single, ApiHandler handler) {
         return single.answeredBy(ApiEndpoint.Scope.META, handler);
-    }
-
-    /** A leader that is cut off does not know at once that there is another one, which may have later messages. */
-    private static CompletionStage<ApiResponse> afterConfirming(
-            ClusterNode node, ApiEndpoint single, ApiRequest request) {
-        ClusterMember member = memberOf(node);
-        StreamKey key =
-                member.meta().catalog().require(single.streamOf(request)).key();
-        return member.inquiries()
-                .confirmLead(key)
-                .thenCompose(confirmed ->
-                        member.inquiries().runsHere(key) ? single.handler().handle(request) : Attempts.unavailable());
     }
 
     /** No request is given to a handler before the server has found its cluster. */

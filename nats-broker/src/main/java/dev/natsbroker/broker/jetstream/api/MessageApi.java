@@ -38,7 +38,7 @@ final class MessageApi {
         MessageGetRequest wanted =
                 MessageGetRequest.read(request.body(), request.served().unknownFields());
         return account.require(request.token(STREAM))
-                .ask(consumers -> whenSafe(consumers.stream(), wanted))
+                .ask(consumers -> whenSafe(consumers.stream(), wanted, request))
                 .thenCompose(message -> message)
                 .thenApplyAsync(
                         message -> ApiResponse.of("stream_msg_get_response")
@@ -49,13 +49,17 @@ final class MessageApi {
     }
 
     /** What a crash could still undo is not shown, nor the lack of a message that was just deleted. Called on the stream's lane. */
-    private static CompletableFuture<MessageCopy> whenSafe(Stream stream, MessageGetRequest wanted) {
+    private static CompletableFuture<MessageCopy> whenSafe(
+            Stream stream, MessageGetRequest wanted, ApiRequest request) {
         try {
             MessageCopy message = stream.operations().get(wanted);
-            return stream.isCommitted(message.sequence())
-                    ? CompletableFuture.completedFuture(message)
-                    : Durable.after(stream, message);
+            if (stream.isCommitted(message.sequence())) {
+                return CompletableFuture.completedFuture(message);
+            }
+            request.answerBytes().complete(message.headers().length + message.payload().length);
+            return Durable.after(stream, message);
         } catch (JetStreamException e) {
+            request.answerBytes().complete(0);
             return Durable.after(stream, e).thenApply(refusal -> {
                 throw refusal;
             });

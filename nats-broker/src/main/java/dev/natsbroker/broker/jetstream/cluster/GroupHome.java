@@ -9,6 +9,7 @@ import dev.natsbroker.broker.jetstream.model.ClusterInfo;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The streams of a group during one term of this server. Owned by the control lane. */
 final class GroupHome extends Home {
@@ -19,6 +20,9 @@ final class GroupHome extends Home {
     private final Instant since;
     private CompletableFuture<Void> handingOver = CompletableFuture.completedFuture(null);
     private boolean isResting;
+
+    /** Shared by all who ask before it begins. */
+    private @Nullable CompletableFuture<Boolean> nextConfirmation;
 
     GroupHome(ClusterContext cluster, Seat seat, GroupLead lead) {
         super(lead.takeCopies());
@@ -95,7 +99,11 @@ final class GroupHome extends Home {
 
     @Override
     CompletableFuture<Boolean> confirm() {
-        return lead.confirm();
+        if (nextConfirmation == null) {
+            nextConfirmation = CompletableFuture.runAsync(() -> nextConfirmation = null, cluster.control())
+                    .thenCompose(begun -> lead.confirm());
+        }
+        return nextConfirmation;
     }
 
     @Override
