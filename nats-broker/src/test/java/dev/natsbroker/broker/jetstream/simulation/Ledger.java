@@ -122,7 +122,7 @@ final class Ledger {
                 text,
                 answer -> {
                     JsonNode ack = answer.json();
-                    if (!ack.has("error")) {
+                    if (!ack.has("error") && !answer.headers().startsWith("NATS/1.0 503")) {
                         learn(ack.path("seq").asLong(), text);
                         require(
                                 kind != Kind.REGISTER
