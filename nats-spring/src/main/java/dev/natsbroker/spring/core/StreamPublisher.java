@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 final class StreamPublisher {
     /** ADR-22. */
     private static final int RETRIES = 2;
-
-    private static final Duration RETRY_WAIT = Duration.ofMillis(250);
 
     /** {@code err_code} of a leader that was deposed before it knew whether the message is stored. */
     private static final int OUTCOME_UNKNOWN = 10008;
@@ -39,17 +36,17 @@ final class StreamPublisher {
     /** The stream's answer. */
     static Message request(
             Connection connection, String subject, @Nullable Headers headers, byte[] body, Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        LeaderWait wait = new LeaderWait(connection, timeout, RETRIES);
         Message inDoubt = null;
-        for (int left = RETRIES; ; left--) {
+        while (true) {
             try {
-                Message reply = Requests.request(connection, subject, headers, body, until(deadline));
-                if (!asksForAnother(reply, headers) || !isWorthAnother(connection, left, deadline) || !pause()) {
+                Message reply = Requests.request(connection, subject, headers, body, wait.timeLeft());
+                if (!asksForAnother(reply, headers) || !wait.awaitRetry()) {
                     return reply;
                 }
                 inDoubt = reply;
             } catch (NoRespondersException e) {
-                if (!isWorthAnother(connection, left, deadline) || !pause()) {
+                if (!wait.awaitRetry()) {
                     if (inDoubt != null) {
                         return inDoubt; // "not stored" may be untrue
                     }
@@ -80,26 +77,6 @@ final class StreamPublisher {
         return answer != null && Arrays.mismatch(answer, REFUSAL_START) == REFUSAL_START.length;
     }
 
-    /** A stream that has lost its leader answers as little as one that does not exist, but has another leader soon. */
-    private static boolean isWorthAnother(Connection connection, int left, long deadline) {
-        return left > 0 && until(deadline).compareTo(RETRY_WAIT) > 0 && !JetStreamFailures.hasNoJetStream(connection);
-    }
-
-    private static Duration until(long deadline) {
-        return Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
-    }
-
-    /** Whether it has not been interrupted. */
-    private static boolean pause() {
-        try {
-            Thread.sleep(RETRY_WAIT.toMillis());
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
-    }
-
     static CompletableFuture<PublishAck> publishAsync(
             Connection connection,
             String subject,
@@ -107,31 +84,28 @@ final class StreamPublisher {
             byte[] body,
             Duration timeout,
             Executor continuations) {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        LeaderWait wait = new LeaderWait(connection, timeout, RETRIES);
         Supplier<CompletableFuture<Message>> request =
-                () -> Requests.requestAsync(connection, subject, headers, body, until(deadline), continuations);
-        return requestAsync(connection, request, headers, RETRIES, deadline, continuations)
-                .handle((reply, failure) -> {
-                    if (failure != null) {
-                        throw failure(connection, subject, failure);
-                    }
-                    return ackOf(reply, subject);
-                });
+                () -> Requests.requestAsync(connection, subject, headers, body, wait.timeLeft(), continuations);
+        return requestAsync(request, headers, wait, continuations).handle((reply, failure) -> {
+            if (failure != null) {
+                throw failure(connection, subject, failure);
+            }
+            return ackOf(reply, subject);
+        });
     }
 
     private static CompletableFuture<Message> requestAsync(
-            Connection connection,
             Supplier<CompletableFuture<Message>> request,
             @Nullable Headers headers,
-            int left,
-            long deadline,
+            LeaderWait wait,
             Executor continuations) {
-        Supplier<CompletableFuture<Message>> again = () -> pauseAsync(continuations)
-                .thenCompose(ignored -> requestAsync(connection, request, headers, left - 1, deadline, continuations));
+        Supplier<CompletableFuture<Message>> again = () -> LeaderWait.pause(continuations)
+                .thenCompose(ignored -> requestAsync(request, headers, wait, continuations));
         CompletableFuture<Message> attempt = request.get();
         return attempt.handle((reply, failure) -> {
                     boolean isPassing = failure == null ? asksForAnother(reply, headers) : isNobodyThere(failure);
-                    if (!isPassing || !isWorthAnother(connection, left, deadline)) {
+                    if (!isPassing || !wait.takeRetry()) {
                         return attempt;
                     }
                     // After an answer that left it open, "not stored" may be untrue.
@@ -140,11 +114,6 @@ final class StreamPublisher {
                                     later -> isNobodyThere(later) ? attempt : CompletableFuture.failedFuture(later));
                 })
                 .thenCompose(outcome -> outcome);
-    }
-
-    private static CompletableFuture<Void> pauseAsync(Executor continuations) {
-        return CompletableFuture.runAsync(
-                () -> {}, CompletableFuture.delayedExecutor(RETRY_WAIT.toNanos(), TimeUnit.NANOSECONDS, continuations));
     }
 
     private static boolean isNobodyThere(Throwable failure) {

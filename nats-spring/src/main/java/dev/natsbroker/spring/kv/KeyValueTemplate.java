@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.util.backoff.BackOff;
@@ -134,9 +135,18 @@ public final class KeyValueTemplate implements KeyValueOperations {
 
     /** Does a call on the bucket, which is looked up on the server when it is used for the first time. */
     <R extends @Nullable Object> R call(String name, String what, BucketCall<R> call) {
+        return with(name, bucket -> bucket.call(what, () -> call.run(bucket)));
+    }
+
+    /** The same for a call that changes nothing. */
+    <R extends @Nullable Object> R read(String name, String what, BucketCall<R> call) {
+        return with(name, bucket -> bucket.read(what, () -> call.run(bucket)));
+    }
+
+    private <R extends @Nullable Object> R with(String name, Function<OpenBucket, R> use) {
         OpenBucket bucket = open(name);
         try {
-            return bucket.target().call(what, () -> call.run(bucket));
+            return use.apply(bucket);
         } catch (BucketNotFoundException e) {
             opened.remove(name, bucket);
             throw e;

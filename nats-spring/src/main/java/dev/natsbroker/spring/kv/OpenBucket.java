@@ -2,6 +2,7 @@ package dev.natsbroker.spring.kv;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.bucket.BucketTarget;
+import dev.natsbroker.spring.core.LeaderWait;
 import dev.natsbroker.spring.support.PayloadTooLargeException;
 import io.nats.client.Connection;
 import io.nats.client.JetStream;
@@ -17,6 +18,8 @@ import io.nats.client.api.Mirror;
 import io.nats.client.support.NatsKeyValueUtil;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A bucket as it was found on a connection. Immutable. */
@@ -25,6 +28,11 @@ final class OpenBucket {
     static final long ANY_REVISION = -1;
 
     private static final String KIND = "key-value bucket";
+
+    private static final Duration ELECTION_PATIENCE = Duration.ofSeconds(5);
+
+    /** The client library has no type for a write that nobody has taken. */
+    private static final String NOT_TAKEN = "Error Publishing: 503";
 
     private final BucketTarget target;
     private final KeyValue keyValue;
@@ -72,6 +80,42 @@ final class OpenBucket {
         String own = NatsKeyValueUtil.toKeyPrefix(target.bucket());
         JetStreamOptions options = target.options();
         return options == null || options.isDefaultPrefix() ? own : options.getPrefix() + own;
+    }
+
+    /** Does a call, and again while its write finds no leader. One that may have been stored is not repeated: it could undo a later one. */
+    <R extends @Nullable Object> R call(String what, BucketTarget.Call<R> call) {
+        return repeat(
+                what, call, failure -> String.valueOf(failure.getMessage()).startsWith(NOT_TAKEN));
+    }
+
+    /** Does a call that changes nothing, and again while a cluster does not answer it. */
+    <R extends @Nullable Object> R read(String what, BucketTarget.Call<R> call) {
+        return repeat(what, call, failure -> connection().getStatus() == Connection.Status.CONNECTED);
+    }
+
+    private <R extends @Nullable Object> R repeat(
+            String what, BucketTarget.Call<R> call, Predicate<IOException> isPassing) {
+        LeaderWait wait = new LeaderWait(connection(), patience(), 0);
+        return target.call(what, () -> {
+            while (true) {
+                try {
+                    return call.run();
+                } catch (IOException e) {
+                    if (!isPassing.test(e) || !wait.awaitRetry()) {
+                        throw e;
+                    }
+                }
+            }
+        });
+    }
+
+    /** At least as long as the client library waits for one answer. */
+    private Duration patience() {
+        JetStreamOptions options = target.options();
+        Duration timeout = Objects.requireNonNullElse(
+                options == null ? null : options.getRequestTimeout(),
+                connection().getOptions().getConnectionTimeout());
+        return timeout.compareTo(ELECTION_PATIENCE) > 0 ? timeout : ELECTION_PATIENCE;
     }
 
     /** Writes a value; the client library has no update with a time to live. */

@@ -48,7 +48,7 @@ final class TypedBucket<T> implements KeyValueBucket<T> {
     @Override
     public @Nullable BucketEntry<T> getEntry(String key) {
         requireKey(key);
-        KeyValueEntry entry = template.<@Nullable KeyValueEntry>call(
+        KeyValueEntry entry = template.<@Nullable KeyValueEntry>read(
                 name, "get key '" + key + "'", bucket -> bucket.keyValue().get(key));
         return entry == null ? null : decode(entry, false);
     }
@@ -56,7 +56,7 @@ final class TypedBucket<T> implements KeyValueBucket<T> {
     @Override
     public @Nullable BucketEntry<T> getEntry(String key, long revision) {
         requireKey(key);
-        KeyValueEntry entry = template.<@Nullable KeyValueEntry>call(
+        KeyValueEntry entry = template.<@Nullable KeyValueEntry>read(
                 name,
                 "get key '" + key + "' at revision " + revision,
                 bucket -> bucket.keyValue().get(key, revision));
