@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.api;
 
+import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.cluster.StreamInquiries;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
@@ -19,16 +20,18 @@ import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
 import dev.natsbroker.broker.jetstream.peer.Usage;
 import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
+import dev.natsbroker.broker.json.GoJson;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /** What the meta leader answers about the streams of an account. Called on the control lane. */
 final class CatalogApi {
@@ -133,25 +136,30 @@ final class CatalogApi {
                 .upTo(
                         StreamListApi.SUBJECTS_MAX,
                         stream -> stream.config().subjects().size());
-        List<String> names =
-                page.items().stream().map(stream -> stream.config().name()).toList();
-        return inquiries()
-                .infos(page.items())
-                .thenApplyAsync(
-                        infos -> {
-                            List<String> missing = names.stream()
-                                    .filter(name -> !infos.containsKey(name))
-                                    .toList();
-                            return ApiResponse.of("stream_list_response")
-                                    .members(page.members())
-                                    .members(names.stream()
-                                            .filter(infos::containsKey)
-                                            .map(infos::get)
-                                            .collect(Collectors.joining(",", "\"streams\":[", "]")))
-                                    .optional("missing", missing.isEmpty() ? null : missing)
-                                    .build();
-                        },
-                        context.writer());
+        ClusterMember member = ClusterEndpoints.memberOf(node);
+        return inquiries().listed(page.items()).thenApplyAsync(infos -> listOf(page, infos, member), context.writer());
+    }
+
+    /** A stream whose servers are offline is both shown and missing, as with nats-server. */
+    private static ApiResponse listOf(Page<StreamRecord> page, Map<String, String> infos, ClusterMember member) {
+        StringJoiner shown = new StringJoiner(",", "\"streams\":[", "]");
+        List<String> missing = new ArrayList<>();
+        for (StreamRecord stream : page.items()) {
+            String info = infos.get(stream.config().name());
+            if (info != null) {
+                shown.add(info);
+                continue;
+            }
+            missing.add(stream.config().name());
+            if (stream.site().isOfflineIn(member.meta().roster())) {
+                shown.add(GoJson.compactText(member.catalogInfos().ofOffline(stream)));
+            }
+        }
+        return ApiResponse.of("stream_list_response")
+                .members(page.members())
+                .members(shown.toString())
+                .optional("missing", missing.isEmpty() ? null : missing)
+                .build();
     }
 
     private Page<StreamRecord> page(ApiRequest request, int limit) {

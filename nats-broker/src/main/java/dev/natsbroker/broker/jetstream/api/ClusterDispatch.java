@@ -145,7 +145,7 @@ final class ClusterDispatch {
 
     private boolean isOffline(StreamRecord stream) {
         Roster roster = ClusterEndpoints.memberOf(node).meta().roster();
-        return stream.site().servers().stream().noneMatch(roster::isOnline);
+        return stream.site().isOfflineIn(roster);
     }
 
     private void refuse(ApiEndpoint endpoint, ApiRequest request) {

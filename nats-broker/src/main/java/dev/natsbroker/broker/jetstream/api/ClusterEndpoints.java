@@ -50,6 +50,9 @@ final class ClusterEndpoints {
                         ofMeta(single, request -> peers.removePeer(single, request));
                     case "STREAM.LEADER.STEPDOWN.*", "CONSUMER.LEADER.STEPDOWN.*.*" ->
                         single.answeredBy(request -> peers.stepDown(single, request));
+                    case "STREAM.INFO.*" ->
+                        single.answeredBy(request -> new StreamApi(context)
+                                .info(request, memberOf(node).catalogInfos().alternatesOf(single.streamOf(request))));
                     case "STREAM.MSG.GET.*" -> single.answeredBy(new ConfirmedRead(node, single));
                     default -> single;
                 })

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamInfos;
 import dev.natsbroker.broker.jetstream.model.ClusterInfo;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.StreamAlternate;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
 import dev.natsbroker.broker.jetstream.model.StreamInfo;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
@@ -34,7 +35,7 @@ final class StreamApi {
         return List.of(
                 ApiEndpoint.of("STREAM.CREATE.*", "stream_create_response", this::create),
                 ApiEndpoint.of("STREAM.UPDATE.*", "stream_update_response", this::update),
-                ApiEndpoint.of("STREAM.INFO.*", "stream_info_response", this::info)
+                ApiEndpoint.of("STREAM.INFO.*", "stream_info_response", request -> info(request, List.of()))
                         .alwaysWith(Page.ZERO),
                 ApiEndpoint.of("STREAM.DELETE.*", "stream_delete_response", this::delete),
                 ApiEndpoint.of("STREAM.PURGE.*", "stream_purge_response", this::purge)
@@ -89,7 +90,7 @@ final class StreamApi {
                         context.lane());
     }
 
-    private CompletionStage<ApiResponse> info(ApiRequest request) {
+    CompletionStage<ApiResponse> info(ApiRequest request, List<StreamAlternate> alternates) {
         JetStreamAccount account = request.account();
         InfoRequest details = request.readIfJson(InfoRequest.FIELDS, new InfoRequest());
         StreamEntry entry = account.find(request.token(STREAM));
@@ -105,7 +106,11 @@ final class StreamApi {
                 .thenCompose(shown -> entry.ask(consumers -> consumers.whenShown(StreamInfos.of(consumers, false, ""))))
                 .thenCompose(info -> info)
                 .thenApplyAsync(
-                        info -> infoResponse(withLeader(shown(info)), subjects, deleted, details.offset),
+                        info -> infoResponse(
+                                StreamInfos.withAlternates(withLeader(shown(info)), alternates),
+                                subjects,
+                                deleted,
+                                details.offset),
                         request.body().length > 0 ? context.writer() : context.lane());
     }
 

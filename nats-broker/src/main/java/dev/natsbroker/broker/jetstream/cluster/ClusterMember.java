@@ -118,6 +118,11 @@ public final class ClusterMember implements MetaGroup.Listener {
         return inquiries;
     }
 
+    /** Shows what is known of streams without asking their servers. */
+    public CatalogInfos catalogInfos() {
+        return new CatalogInfos(cluster);
+    }
+
     /** Leaves a stream that this server has restored to the cluster, which adopts it. */
     public CompletableFuture<Void> adopt(StreamEntry restored) {
         return cluster.onControl(cluster.hosting().takeOver(restored)).thenAccept(copy -> {

@@ -120,6 +120,25 @@ public final class StreamInquiries {
         return CompletableFuture.allOf(asking.toArray(CompletableFuture[]::new)).handle((done, failure) -> all);
     }
 
+    /** The same for a list, which waits a moment for streams that change their leader: clients take a missing one for deleted. */
+    public CompletableFuture<Map<String, String>> listed(List<StreamRecord> streams) {
+        Map<String, String> all = new HashMap<>();
+        Predicate<StreamRecord> isAwaited =
+                stream -> !all.containsKey(stream.config().name())
+                        && catalog.find(stream.key()) != null
+                        && !stream.site().isOfflineIn(cluster.roster());
+        return cluster.attempts()
+                .repeat(
+                        SHORT_PATIENCE,
+                        () -> infos(streams.stream().filter(isAwaited).toList()).thenCompose(found -> {
+                            all.putAll(found);
+                            return streams.stream().anyMatch(isAwaited)
+                                    ? Attempts.unavailable()
+                                    : CompletableFuture.completedFuture(all);
+                        }))
+                .exceptionally(failure -> all);
+    }
+
     private @Nullable String leaderOf(StreamRecord stream) {
         return stream.site().leaderIn(cluster.roster());
     }

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.jetstream.model.ClusterInfo;
 import dev.natsbroker.broker.jetstream.model.LostData;
+import dev.natsbroker.broker.jetstream.model.StreamAlternate;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamInfo;
 import dev.natsbroker.broker.jetstream.model.StreamState;
@@ -82,6 +83,20 @@ public final class StreamInfos {
     /** The same with the server that it lives on. */
     public static StreamInfo withCluster(StreamInfo info, ClusterInfo cluster) {
         return copy(info, info.config(), info.state(), info.domain(), cluster);
+    }
+
+    /** The same with the streams that have the same messages. */
+    public static StreamInfo withAlternates(StreamInfo info, List<StreamAlternate> alternates) {
+        return new StreamInfo(
+                info.config(),
+                info.created(),
+                info.state(),
+                info.domain(),
+                info.cluster(),
+                info.mirror(),
+                info.sources(),
+                alternates,
+                info.time());
     }
 
     /** The same with these subjects and deleted sequences. */

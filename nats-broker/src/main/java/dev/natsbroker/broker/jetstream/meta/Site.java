@@ -21,6 +21,11 @@ public record Site(long copy, long group, List<String> servers) {
         return group != NO_GROUP;
     }
 
+    /** Whether none of its servers is heard. */
+    public boolean isOfflineIn(Roster roster) {
+        return servers.stream().noneMatch(roster::isOnline);
+    }
+
     /** The server that serves it as far as is known, or null. */
     public @Nullable String leaderIn(Roster roster) {
         if (isReplicated()) {
