@@ -358,6 +358,11 @@ public final class Consumer implements StreamListener {
     }
 
     @Override
+    public long delivered() {
+        return state.deliveredStream();
+    }
+
+    @Override
     public void streamUpdated() {
         delivery.configured();
     }

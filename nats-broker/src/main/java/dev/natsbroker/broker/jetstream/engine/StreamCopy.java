@@ -8,7 +8,6 @@ import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.RemovalListener;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
-import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.ReplicaReader;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import java.time.Instant;
@@ -132,9 +131,7 @@ public final class StreamCopy {
         try {
             consumers().forEach(consumers::resume);
             stream.start();
-            if (storage.isReplicated()) { // the last leader may not have finished removing what no consumer needs
-                stream.interestLost(SubjectFilter.ALL, store().firstSequence());
-            }
+
         } catch (RuntimeException e) {
             stop();
             throw e;

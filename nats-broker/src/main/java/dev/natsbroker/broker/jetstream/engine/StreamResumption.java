@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.jetstream.engine;
 
-import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.runtime.ServerLog;
@@ -49,8 +48,7 @@ final class StreamResumption {
                             each.store(),
                             () -> idle(account, stream, consumer.name())));
         }
-        // What was acknowledged by all in the moment of a crash may not have left the stream yet.
-        stream.interestLost(SubjectFilter.ALL, stream.store().firstSequence());
+
         stream.start();
         log.info("  Restored " + stream.store().messages() + " messages for stream '" + account.name() + " > "
                 + definition.config().name() + "'");

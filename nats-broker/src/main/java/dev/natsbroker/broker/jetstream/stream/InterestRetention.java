@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.core.StreamListener;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Removes messages that no consumer needs any more, from streams with interest and work-queue retention. Owned by the lane.
@@ -76,17 +77,43 @@ final class InterestRetention {
         if (!isOn()) {
             return;
         }
-        StreamStore store = stream.store();
         if (stream.listeners().isEmpty()) {
             stream.purges().beginAll();
+        } else {
+            beginSweep(filter, fromSequence, stream.store().lastSequence(), stored -> !isNeeded(stored));
+        }
+    }
+
+    /**
+     * Removes what the last run or the last leader has not come to. Without replicas a consumer may be missing that nobody has deleted, because it was
+     * in memory or its file is damaged: messages that no other one listens to stay for the application that creates it again.
+     */
+    void recover() {
+        if (!isOn() || stream.store().damage() != null) {
             return;
         }
-        long last = store.lastSequence();
-        long[] next = {Math.max(fromSequence, store.firstSequence())};
+        if (stream.host().isReplicated()) {
+            interestLost(SubjectFilter.ALL, 0);
+        } else if (!stream.listeners().isEmpty()) {
+            long last = stream.listeners().stream()
+                    .mapToLong(StreamListener::delivered)
+                    .max()
+                    .orElseThrow();
+            beginSweep(
+                    SubjectFilter.ALL,
+                    0,
+                    last,
+                    stored -> isWanted(stored.buffer(), stored.subjectOffset(), stored.subjectLength())
+                            && !isNeeded(stored));
+        }
+    }
+
+    private void beginSweep(SubjectFilter filter, long fromSequence, long last, Predicate<StoredMessage> isSpent) {
+        long[] next = {Math.max(fromSequence, stream.store().firstSequence())};
         stream.lane().work().begin(work -> {
             int left = work;
             while (left > 0 && next[0] > 0 && isOn()) {
-                next[0] = sweep(filter, next[0], last);
+                next[0] = sweep(filter, next[0], last, isSpent);
                 left -= COST + stream.removalCost();
             }
             stream.usage().flush();
@@ -100,13 +127,13 @@ final class InterestRetention {
     }
 
     /** Looks at one message; returns where to go on, 0 at the end. */
-    private long sweep(SubjectFilter filter, long from, long last) {
+    private long sweep(SubjectFilter filter, long from, long last, Predicate<StoredMessage> isSpent) {
         StreamStore store = stream.store();
         long sequence = store.nextMatching(filter, from);
         if (sequence == 0 || sequence > last) {
             return 0;
         }
-        if (store.read(sequence, message) && !isNeeded(message)) {
+        if (store.read(sequence, message) && isSpent.test(message)) {
             store.remove(sequence, false);
         }
         return sequence + 1;

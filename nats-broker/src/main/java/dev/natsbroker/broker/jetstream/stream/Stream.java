@@ -101,6 +101,7 @@ public final class Stream extends HostedStream implements StreamContext, LaneRec
         schedules.recover();
         subscriptions.update();
         origins.start();
+        retention.recover();
     }
 
     /**

@@ -25,4 +25,9 @@ public interface StreamListener {
 
     /** The stream is deleted, or the server stops ({@code deleted} false): waiting requests are notified. */
     void streamClosed(boolean deleted);
+
+    /** The highest sequence that it has delivered or passed. */
+    default long delivered() {
+        return 0;
+    }
 }
