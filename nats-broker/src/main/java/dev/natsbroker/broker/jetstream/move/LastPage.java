@@ -12,7 +12,7 @@ import java.util.Map;
  * What a stream that has stopped holds besides its messages. Written and applied on the lanes of the stores.
  *
  * @param config its configuration, which may have changed since the move began: old limits would remove messages
- * @param note what it has noted of its clock
+ * @param note what it has noted of its clock and its sources
  * @param consumers its consumers
  */
 public record LastPage(StreamConfig config, byte[] note, List<Kept> consumers) {

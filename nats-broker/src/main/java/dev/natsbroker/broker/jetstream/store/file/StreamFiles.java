@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *                msgs/FIRST.GENERATION.seg       the same after a compaction
  *                msgs/FIRST[.GENERATION].idx     index of a sealed segment; derived
  *                msgs/PART.CHECKPOINT.ids        ids of messages, which may have left
- *                clock                           a note of the stream on its clock
+ *                clock                           a note of the stream on its clock and its sources
  *                lost                            sequences that could not be read, if there are any
  *                stream.copy                     stream.meta once more
  *                deletions.copy                  what the newest segment lists as deleted, once more

@@ -14,7 +14,7 @@ import java.util.Arrays;
  * ahead says too little.
  */
 final class ClockSteps {
-    private static final int STEP = 3 * Long.BYTES;
+    static final int STEP = 3 * Long.BYTES;
 
     private long[] froms = new long[2];
     private long[] differences = new long[2];

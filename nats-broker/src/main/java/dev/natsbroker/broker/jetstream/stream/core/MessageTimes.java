@@ -48,7 +48,7 @@ public final class MessageTimes {
     /** Goes on with the messages that are there, from an earlier life of the server. */
     public void recover() {
         StreamStore store = stream.store();
-        byte[] note = store.note();
+        byte[] note = StreamNote.of(store).clock();
         recoveredLast = store.lastSequence();
         steps = ClockSteps.decode(note, recoveredLast + 1);
         watch.movedNanos();
@@ -113,7 +113,7 @@ public final class MessageTimes {
     private void step(long sequence, long latest) {
         steps.forgetBelow(Math.min(stream.store().firstSequence(), stream.ids().firstSequence()));
         steps.add(sequence, difference, latest);
-        stream.store().note(steps.encode());
+        new StreamNote(steps.encode(), StreamNote.of(stream.store()).sources()).saveIn(stream.store());
     }
 
     /** The steady time at which a message was stored that carries {@code dateNanos}. */

@@ -17,6 +17,8 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gathers the messages of another stream: they get sequences and times of this one, and a header that says where they are from, by
@@ -30,12 +32,17 @@ final class SourceLink extends OriginLink {
     private final String range;
     private final boolean isNamedTwice;
     private final IncomingMessage incoming = new IncomingMessage();
+    private final SourcePlaces places;
     private String identity = "";
     private boolean recreated;
 
+    /** Whether the sequence tells how far the link has come even if it is 0. */
+    private boolean knowsPlace;
+
     /** @param isNamedTwice whether the configuration has more sources of the same stream */
-    SourceLink(StreamContext stream, StreamSource source, boolean isNamedTwice) {
+    SourceLink(StreamContext stream, StreamSource source, boolean isNamedTwice, SourcePlaces places) {
         super(stream, source);
+        this.places = places;
         this.index = SourceHeader.indexOf(source);
         this.header = SourceHeader.streamOf(source) + ' ';
         this.range = ' ' + SourceHeader.rangeOf(source) + ' ';
@@ -47,8 +54,26 @@ final class SourceLink extends OriginLink {
         return index;
     }
 
+    /** Begins at the place that was kept, if there is one. */
+    void restore(@Nullable SourceHeader kept) {
+        if (kept != null) {
+            resume(kept);
+        }
+        knowsPlace = kept != null || stream.store().lastSequence() == 0;
+    }
+
+    /** How far it has come, if that is known. */
+    Optional<String> place() {
+        return knowsPlace || originSequence > 0 ? Optional.of(headerOf(">", originSequence)) : Optional.empty();
+    }
+
     /** The link has come to what {@code stored} says, before the restart. */
     void resume(SourceHeader stored) {
+        if (knowsPlace
+                && (stored.sequence() <= originSequence
+                        || !identity.isEmpty() && !identity.equals(stored.identity()))) {
+            return; // later messages have left the stream already
+        }
         originSequence = stored.sequence();
         identity = stored.identity();
         recreated = false;
@@ -87,7 +112,8 @@ final class SourceLink extends OriginLink {
         }
         // Without a message that says how far it had come, time tells what must have been here already.
         StreamStore store = stream.store();
-        Instant last = store.lastTimeNanos() == 0 ? null : Instant.ofEpochSecond(0, store.lastTimeNanos());
+        Instant last =
+                knowsPlace || store.lastTimeNanos() == 0 ? null : Instant.ofEpochSecond(0, store.lastTimeNanos());
         Instant start = source.optStartTime();
         if (start != null) {
             config.deliverPolicy(DeliverPolicy.BY_START_TIME)
@@ -113,6 +139,7 @@ final class SourceLink extends OriginLink {
         identity = newIdentity;
         recreated = false;
         originSequence = Math.max(originSequence, answer.deliveredSequence());
+        places.moved();
         return true;
     }
 
@@ -141,6 +168,7 @@ final class SourceLink extends OriginLink {
         }
         deliverySequence = number;
         originSequence = sequence;
+        places.moved();
         return true;
     }
 
@@ -168,7 +196,12 @@ final class SourceLink extends OriginLink {
     }
 
     private String headerOf(NewMessage target, long sequence) {
-        String subject = new String(target.subject, target.subjectOffset, target.subjectLength, StandardCharsets.UTF_8);
+        return headerOf(
+                new String(target.subject, target.subjectOffset, target.subjectLength, StandardCharsets.UTF_8),
+                sequence);
+    }
+
+    private String headerOf(String subject, long sequence) {
         return header + sequence + range + subject + (identity.isEmpty() ? "" : ' ' + identity);
     }
 

@@ -18,10 +18,12 @@ public final class StreamOrigins {
     private final StreamContext stream;
     private final Map<String, SourceLink> sources = new LinkedHashMap<>();
     private final List<SourceScan> scans = new ArrayList<>();
+    private final SourcePlaces places;
     private @Nullable MirrorLink mirror;
 
     public StreamOrigins(StreamContext stream) {
         this.stream = stream;
+        this.places = new SourcePlaces(stream, sources.values());
     }
 
     /** Connects to the origins of the configuration. */
@@ -51,12 +53,14 @@ public final class StreamOrigins {
         for (StreamSource source : configured) {
             String index = SourceHeader.indexOf(source);
             if (!sources.containsKey(index)) {
-                SourceLink link = new SourceLink(stream, source, namedTwice.contains(source.name()));
+                SourceLink link = new SourceLink(stream, source, namedTwice.contains(source.name()), places);
                 sources.put(index, link);
                 added.add(link);
             }
         }
         if (!added.isEmpty()) {
+            places.restore(added);
+            places.moved();
             SourceScan scan = new SourceScan(stream, added, () -> added.forEach(SourceLink::connectSoon));
             scans.add(scan);
             scan.start();
@@ -78,6 +82,7 @@ public final class StreamOrigins {
         if (!before.sources().equals(config.sources())) {
             updateSources(config.sources());
         }
+        places.save();
     }
 
     private void updateSources(List<StreamSource> configured) {
@@ -103,6 +108,7 @@ public final class StreamOrigins {
 
     /** Leaves all origins; if the stream is {@code deleted}, also removes what it has there. */
     public void stop(boolean deleted) {
+        places.saveIfDue();
         scans.forEach(SourceScan::cancel);
         scans.clear();
         MirrorLink link = mirror;
