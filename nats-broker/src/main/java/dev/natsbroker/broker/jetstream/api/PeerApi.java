@@ -127,12 +127,7 @@ final class PeerApi {
     }
 
     private CompletableFuture<?> evacuate(ApiRequest request) {
-        String server = serverOf(request).name();
-        return CompletableFuture.allOf(catalog().streams().stream()
-                .filter(stream ->
-                        stream.sites().stream().anyMatch(site -> site.servers().contains(server)))
-                .map(stream -> moveOff(stream, server))
-                .toArray(CompletableFuture[]::new));
+        return moves().evacuate(serverOf(request).name());
     }
 
     private CompletionStage<ApiResponse> purge(ApiRequest request) {

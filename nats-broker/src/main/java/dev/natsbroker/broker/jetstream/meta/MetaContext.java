@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.peer.Roster;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,9 @@ public record MetaContext(
         List<String> keep = stream.site().servers().stream()
                 .sorted(Comparator.comparing(server -> !server.equals(leader)))
                 .toList();
-        return placer(stream.account(), config, new Wish(catalog.clusterOf(stream.site()), keep, avoid));
+        Set<String> avoided = new HashSet<>(avoid);
+        avoided.addAll(stream.evacuated());
+        return placer(stream.account(), config, new Wish(catalog.clusterOf(stream.site()), keep, avoided));
     }
 
     /** The stream on its way to what {@code placer} finds, instead of where it was going. */

@@ -62,6 +62,26 @@ public final class MoveDecisions {
         });
     }
 
+    /** Moves all streams off a server. One that finds no other place keeps its replica there until {@link Upkeep} finds one. */
+    public CompletableFuture<?> evacuate(String server) {
+        List<StreamKey> keys = new ArrayList<>();
+        return meta.group()
+                .decide(change -> {
+                    for (StreamRecord stream : catalog.streams()) {
+                        if (stream.sites().stream()
+                                .anyMatch(site -> site.servers().contains(server))) {
+                            List<String> servers = new ArrayList<>(stream.evacuated());
+                            servers.add(server);
+                            change.streams().add(stream.leaving(servers));
+                            keys.add(stream.key());
+                        }
+                    }
+                })
+                .thenCompose(revision -> CompletableFuture.allOf(keys.stream()
+                        .map(key -> begin(key, Set.of(server), null).exceptionally(failure -> revision))
+                        .toArray(CompletableFuture[]::new)));
+    }
+
     /** A second server that is evacuated must not bring back the first one. */
     private static Set<String> withThoseLeft(Set<String> avoid, StreamRecord stream) {
         Set<String> all = new HashSet<>(avoid);
@@ -116,8 +136,7 @@ public final class MoveDecisions {
                     .add(
                             move.frozenAt() == 0
                                     ? stream.moving(move.freeze(change.revision()))
-                                    : new StreamRecord(
-                                            stream.account(), stream.created(), stream.config(), move.target(), null));
+                                    : stream.arrivedAt(move.target()));
         });
     }
 
@@ -133,12 +152,15 @@ public final class MoveDecisions {
     public CompletableFuture<Long> cancel(StreamKey key) {
         return meta.group().decide(change -> {
             StreamRecord stream = catalog.require(key);
-            StreamConfig origin = moveOf(stream).origin();
+            boolean waitsForServers =
+                    stream.move() == null && !stream.evacuated().isEmpty();
+            StreamConfig origin =
+                    waitsForServers ? stream.config() : moveOf(stream).origin();
             StreamConfig config = stream.config().toBuilder()
                     .numReplicas(origin.numReplicas())
                     .placement(origin.placement())
                     .build();
-            change.streams().add(stream.moving(null).with(config));
+            change.streams().add(stream.moving(null).leaving(List.of()).with(config));
         });
     }
 

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.meta;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,13 +14,29 @@ import org.jspecify.annotations.Nullable;
  * @param config its configuration
  * @param site where it is stored
  * @param move where it goes, or null
+ * @param evacuated the servers that it has to leave as soon as there are others
  */
 public record StreamRecord(
         String account,
         Instant created,
         StreamConfig config,
         Site site,
-        @Nullable Move move) {
+        @Nullable Move move,
+        List<String> evacuated) {
+
+    /** A server is forgotten when the stream has left it. Older catalogs have no such list. */
+    public StreamRecord {
+        evacuated = Objects.requireNonNullElse(evacuated, List.<String>of()).stream()
+                .filter(server -> site.servers().contains(server)
+                        || move != null && move.target().servers().contains(server))
+                .distinct()
+                .toList();
+    }
+
+    /** A stream that may stay on its servers. */
+    public StreamRecord(String account, Instant created, StreamConfig config, Site site, @Nullable Move move) {
+        this(account, created, config, site, move, List.of());
+    }
 
     /** Its name in the cluster. */
     public StreamKey key() {
@@ -37,10 +54,18 @@ public record StreamRecord(
     }
 
     StreamRecord with(StreamConfig changed) {
-        return new StreamRecord(account, created, changed, site, move);
+        return new StreamRecord(account, created, changed, site, move, evacuated);
     }
 
     StreamRecord moving(@Nullable Move changed) {
-        return new StreamRecord(account, created, config, site, changed);
+        return new StreamRecord(account, created, config, site, changed, evacuated);
+    }
+
+    StreamRecord arrivedAt(Site target) {
+        return new StreamRecord(account, created, config, target, null, evacuated);
+    }
+
+    StreamRecord leaving(List<String> servers) {
+        return new StreamRecord(account, created, config, site, move, servers);
     }
 }

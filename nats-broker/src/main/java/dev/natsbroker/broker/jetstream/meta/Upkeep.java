@@ -101,7 +101,9 @@ public final class Upkeep {
     private static boolean isMisplaced(StreamRecord stream, Set<String> removed) {
         Move move = stream.move();
         List<String> servers = (move == null ? stream.site() : move.target()).servers();
-        return servers.size() != stream.config().numReplicas() || !Collections.disjoint(servers, removed);
+        return servers.size() != stream.config().numReplicas()
+                || !Collections.disjoint(servers, removed)
+                || !Collections.disjoint(servers, stream.evacuated());
     }
 
     private void thawStuck(List<StreamRecord> streams) {

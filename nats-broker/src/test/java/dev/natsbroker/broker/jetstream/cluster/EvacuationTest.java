@@ -1,0 +1,50 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.broker.jetstream.meta.Site;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.peer.Codec;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A server is evacuated before there is another one for its streams. */
+class EvacuationTest {
+    @Test
+    void shouldMoveAStreamOnceThereIsAServerForIt(@TempDir Path folder) {
+        try (ReplicatedCluster cluster = ReplicatedCluster.of(folder, 3)) {
+            ClusterClient app = cluster.connect("S1");
+            cluster.await(
+                    "a place for the stream",
+                    () -> !app.api("STREAM.CREATE.s", ClusterClient.config("s", 3, ""))
+                            .has("error"));
+            app.publish("s", 1, 3);
+            cluster.connect("S1", "sys").ok("SERVER.EVACUATE", "{'peer':'S2'}");
+            assertThat(app.serversOf("s")).containsExactly("S1", "S2", "S3");
+
+            cluster.start("S4");
+
+            cluster.await("the move", () -> app.serversOf("s").equals(Set.of("S1", "S3", "S4")));
+            assertThat(app.contents("s")).isEqualTo(ClusterClient.texts(1, 3));
+        }
+    }
+
+    @Test
+    void shouldReadAStreamOfAnOlderCatalog() {
+        StreamRecord stream = new StreamRecord(
+                "A", Instant.EPOCH, StreamConfig.builder().name("s").build(), new Site(1, 0, List.of("S1")), null);
+        String older = new String(Codec.encode(stream), StandardCharsets.UTF_8).replace(",\"evacuated\":[]", "");
+
+        StreamRecord read = Codec.decode(ByteBuffer.wrap(older.getBytes(StandardCharsets.UTF_8)), StreamRecord.class);
+
+        assertThat(older).doesNotContain("evacuated");
+        assertThat(read.evacuated()).isEmpty();
+    }
+}
