@@ -81,6 +81,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         cluster.answer(Adoption.ADOPT, new StreamDecisions(meta)::adopt);
         cluster.answer(MoveTarget.ADVANCE, new MoveDecisions(meta)::advance);
         new MoveSource(cluster, homes).start();
+        new RequestDrain(cluster).start();
         inquiries.start();
         metaSeat.open();
         fenceLocalStreams();
@@ -115,6 +116,11 @@ public final class ClusterMember implements MetaGroup.Listener {
     /** Finds out about streams wherever they run. */
     public StreamInquiries inquiries() {
         return inquiries;
+    }
+
+    /** Shows what is known of streams without asking their servers. */
+    public CatalogInfos catalogInfos() {
+        return new CatalogInfos(cluster);
     }
 
     /** Leaves a stream that this server has restored to the cluster, which adopts it. */

@@ -81,6 +81,12 @@ public final class StreamInquiries {
         return homes.running(key) != null;
     }
 
+    /** Whether this server has stopped the stream to hand it over. */
+    public boolean restsHere(StreamRecord stream) {
+        GroupHome home = homes.led().get(stream.site().group());
+        return home != null && home.isResting();
+    }
+
     /** Completes once it is sure that this server still leads the stream, so that it knows every acknowledged message. */
     public CompletableFuture<Boolean> confirmLead(StreamKey key) {
         return cluster.onControl(homes.require(key).home().confirm());
@@ -112,6 +118,25 @@ public final class StreamInquiries {
         List<CompletableFuture<?>> asking = new ArrayList<>();
         byLeader.forEach((leader, keys) -> asking.add(ask(leader, keys, "").thenAccept(all::putAll)));
         return CompletableFuture.allOf(asking.toArray(CompletableFuture[]::new)).handle((done, failure) -> all);
+    }
+
+    /** The same for a list, which waits a moment for streams that change their leader: clients take a missing one for deleted. */
+    public CompletableFuture<Map<String, String>> listed(List<StreamRecord> streams) {
+        Map<String, String> all = new HashMap<>();
+        Predicate<StreamRecord> isAwaited =
+                stream -> !all.containsKey(stream.config().name())
+                        && catalog.find(stream.key()) != null
+                        && !stream.site().isOfflineIn(cluster.roster());
+        return cluster.attempts()
+                .repeat(
+                        SHORT_PATIENCE,
+                        () -> infos(streams.stream().filter(isAwaited).toList()).thenCompose(found -> {
+                            all.putAll(found);
+                            return streams.stream().anyMatch(isAwaited)
+                                    ? Attempts.unavailable()
+                                    : CompletableFuture.completedFuture(all);
+                        }))
+                .exceptionally(failure -> all);
     }
 
     private @Nullable String leaderOf(StreamRecord stream) {
