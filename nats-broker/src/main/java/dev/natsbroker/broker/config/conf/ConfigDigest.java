@@ -5,7 +5,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +33,7 @@ final class ConfigDigest {
 
     private static void appendMap(StringBuilder json, Map<String, ConfigValue> values) {
         List<String> keys = new ArrayList<>(values.keySet());
-        keys.sort((a, b) ->
-                Arrays.compareUnsigned(a.getBytes(StandardCharsets.UTF_8), b.getBytes(StandardCharsets.UTF_8)));
+        keys.sort(ConfigDigest::compareAsUtf8);
         json.append('{');
         String separator = "";
         for (String key : keys) {
@@ -46,6 +44,17 @@ final class ConfigDigest {
             separator = ",";
         }
         json.append('}');
+    }
+
+    /** The order of bytes in UTF-8 is that of code points, which is not that of {@link String#compareTo}. */
+    private static int compareAsUtf8(String one, String other) {
+        int common = Math.min(one.length(), other.length());
+        for (int i = 0; i < common; i++) {
+            if (one.charAt(i) != other.charAt(i)) {
+                return one.codePointAt(i) - other.codePointAt(i);
+            }
+        }
+        return one.length() - other.length();
     }
 
     private static void append(StringBuilder json, ConfigValue value) {
@@ -74,25 +83,41 @@ final class ConfigDigest {
 
     private static void appendString(StringBuilder json, String text) {
         json.append('"');
-        for (int i = 0; i < text.length(); i++) {
+        int from = 0;
+        for (int at = nextEscaped(text, 0); at >= 0; at = nextEscaped(text, from)) {
+            json.append(text, from, at).append(escape(text.charAt(at)));
+            from = at + 1;
+        }
+        json.append(text.substring(from)).append('"');
+    }
+
+    private static int nextEscaped(String text, int from) {
+        for (int i = from; i < text.length(); i++) {
             char c = text.charAt(i);
-            switch (c) {
-                case '"' -> json.append("\\\"");
-                case '\\' -> json.append("\\\\");
-                case '\b' -> json.append("\\b");
-                case '\f' -> json.append("\\f");
-                case '\n' -> json.append("\\n");
-                case '\r' -> json.append("\\r");
-                case '\t' -> json.append("\\t");
-                default -> {
-                    if (c < ' ' || c == '<' || c == '>' || c == '&' || c == '\u2028' || c == '\u2029') {
-                        json.append(String.format("\\u%04x", (int) c));
-                    } else {
-                        json.append(c);
-                    }
-                }
+            if (c < ' '
+                    || c == '"'
+                    || c == '\\'
+                    || c == '<'
+                    || c == '>'
+                    || c == '&'
+                    || c == '\u2028'
+                    || c == '\u2029') {
+                return i;
             }
         }
-        json.append('"');
+        return -1;
+    }
+
+    private static String escape(char c) {
+        return switch (c) {
+            case '"' -> "\\\"";
+            case '\\' -> "\\\\";
+            case '\b' -> "\\b";
+            case '\f' -> "\\f";
+            case '\n' -> "\\n";
+            case '\r' -> "\\r";
+            case '\t' -> "\\t";
+            default -> "\\u" + HexFormat.of().toHexDigits(c);
+        };
     }
 }

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.config.conf;
 
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,8 +21,21 @@ public final class ConfigValue {
     private final long size;
     private boolean referenced;
 
+    /** A value that holds no others. */
     ConfigValue(Object data, ConfigPosition position) {
-        this(data, position, depthOf(data), sizeOf(data));
+        this(data, position, 0, 1);
+    }
+
+    /** A map or an array, which holds {@code children}. */
+    static ConfigValue container(Object data, Collection<?> children, ConfigPosition position) {
+        int deepest = 0;
+        long size = 1;
+        for (Object each : children.toArray()) {
+            ConfigValue child = (ConfigValue) each;
+            deepest = Math.max(deepest, child.depth);
+            size += child.size;
+        }
+        return new ConfigValue(data, position, deepest + 1, size);
     }
 
     private ConfigValue(Object data, ConfigPosition position, int depth, long size) {
@@ -155,30 +169,6 @@ public final class ConfigValue {
             throw error("interface conversion: interface {} is " + typeName() + ", not " + type);
         }
         return Objects.requireNonNull(value);
-    }
-
-    private static int depthOf(Object data) {
-        int deepest = 0;
-        for (ConfigValue child : children(data)) {
-            deepest = Math.max(deepest, child.depth);
-        }
-        return data instanceof List || data instanceof Map ? deepest + 1 : 0;
-    }
-
-    private static long sizeOf(Object data) {
-        long sum = 1;
-        for (ConfigValue child : children(data)) {
-            sum += child.size;
-        }
-        return sum;
-    }
-
-    @SuppressWarnings("unchecked")
-    private static Iterable<ConfigValue> children(Object data) {
-        if (data instanceof Map) {
-            return ((Map<String, ConfigValue>) data).values();
-        }
-        return data instanceof List ? (List<ConfigValue>) data : List.of();
     }
 
     @Override

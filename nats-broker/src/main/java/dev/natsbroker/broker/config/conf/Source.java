@@ -18,6 +18,7 @@ final class Source {
     private final byte[] text;
     private final ByteArrayOutputStream parts = new ByteArrayOutputStream();
     private boolean hasParts;
+    private boolean hasSeenUnicode;
     private int start;
     private int offset;
     private int width;
@@ -33,6 +34,19 @@ final class Source {
 
     /** Consumes one character. */
     int next() {
+        if (isAtOrdinary()) {
+            width = 1;
+            return text[offset++];
+        }
+        return nextOfAnyKind();
+    }
+
+    /** Whether printable ASCII comes next, as nearly always: large files are read before the JIT compiler is of help. */
+    private boolean isAtOrdinary() {
+        return offset < text.length && text[offset] >= ' ';
+    }
+
+    private int nextOfAnyKind() {
         if (offset >= text.length) {
             width = 0;
             return END;
@@ -46,6 +60,7 @@ final class Source {
         if (character == END || character == BROKEN && width == 1) {
             throw noText(offset);
         }
+        hasSeenUnicode |= width > 1;
         offset += width;
         return character;
     }
@@ -114,7 +129,7 @@ final class Source {
 
     /** Fails if the item so far, which stands outside of quotes, holds a character that is easily taken for another one. */
     void requirePlain() {
-        for (int at = start; at < offset; ) {
+        for (int at = start; hasSeenUnicode && at < offset; ) {
             int character = decode(text, at, text.length);
             if (Misread.isLikely(character)) {
                 throw errorAt(at, Misread.outsideQuotes(character));
@@ -130,6 +145,9 @@ final class Source {
 
     /** Fails if the item so far, which began with a plain quote, has a line that ends with a curly one. */
     void requirePlainEnd() {
+        if (!hasSeenUnicode) {
+            return;
+        }
         int last = 0;
         int lastAt = start;
         for (int at = start; at < offset; ) {
@@ -179,20 +197,25 @@ final class Source {
 
     /** Ends the item, parts that were set aside included; the next one starts here. */
     Item item() {
-        byte[] rest = Arrays.copyOfRange(text, start, offset);
-        parts.writeBytes(rest);
-        byte[] whole = parts.toByteArray();
-        parts.reset();
-        hasParts = false;
-        Item item = new Item(text(whole), line, offset - itemLineStart - whole.length);
+        Item item = hasParts ? itemOfParts() : new Item(current(), line, start - itemLineStart);
         start = offset;
         itemLineStart = lineStart;
         return item;
     }
 
+    private Item itemOfParts() {
+        parts.write(text, start, offset - start);
+        byte[] whole = parts.toByteArray();
+        parts.reset();
+        hasParts = false;
+        return new Item(text(whole), line, offset - itemLineStart - whole.length);
+    }
+
     /** The item so far as text. */
     String current() {
-        return text(Arrays.copyOfRange(text, start, offset));
+        return hasSeenUnicode
+                ? text(Arrays.copyOfRange(text, start, offset))
+                : new String(text, start, offset - start, StandardCharsets.ISO_8859_1);
     }
 
     /** Bytes as text; each byte of a broken sequence becomes the replacement character. */

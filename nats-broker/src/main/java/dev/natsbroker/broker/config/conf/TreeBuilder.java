@@ -141,7 +141,8 @@ final class TreeBuilder implements ConfigEvents {
 
     @Override
     public void arrayEnd(Item item) {
-        add(Collections.unmodifiableList((List<?>) containers.pop()), item);
+        List<?> array = (List<?>) containers.pop();
+        add(ConfigValue.container(Collections.unmodifiableList(array), array, position(item)));
     }
 
     @Override
@@ -152,7 +153,8 @@ final class TreeBuilder implements ConfigEvents {
 
     @Override
     public void mapEnd(Item item) {
-        add(Collections.unmodifiableMap((Map<?, ?>) containers.pop()), item);
+        Map<?, ?> map = (Map<?, ?>) containers.pop();
+        add(ConfigValue.container(Collections.unmodifiableMap(map), map.values(), position(item)));
     }
 
     @Override
