@@ -184,7 +184,7 @@ final class BrokerRuntime implements BrokerView {
     private Administration administration() {
         return new Administration(
                 reloadOnRequest,
-                logins.registry(options.authorization().operator(), disk, this::renewAccounts),
+                logins.registry(() -> options.authorization().operator(), disk, this::renewAccounts),
                 () -> authenticator.users() instanceof TokenAuthenticator tokens
                         ? tokens.mode().trusted()
                         : List.of());
@@ -245,8 +245,8 @@ final class BrokerRuntime implements BrokerView {
                 bound.useTls(prepared.tls());
             }
             webSocket.use(prepared.webSocket());
-            ofOthers.run();
             authenticator = prepared.authenticator();
+            ofOthers.run();
             settings.publish();
             renewal.expectAt(accountsChangeAt());
             difference.reloaded().forEach(change -> log.info("Reloaded: " + change));

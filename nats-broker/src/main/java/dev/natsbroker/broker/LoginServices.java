@@ -21,6 +21,7 @@ import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -49,9 +50,6 @@ record LoginServices(
             return new LoginServices(
                     NKey.randomPublicKey(NKey.Type.SERVER, random), requests, null, new VerifiedTokens(), null);
         }
-        OperatorOptions operator = given.authorization().operator();
-        URI url = operator.accountUrl();
-        AccountFinder ofServers = operator.asksServers() ? AccountFinder.amongServers(requests, log) : null;
         NKey key = NKey.generate(NKey.Type.SERVER, random);
         return new LoginServices(
                 key.publicKey(),
@@ -66,9 +64,20 @@ record LoginServices(
                         random,
                         slow),
                 new VerifiedTokens(),
-                url == null
-                        ? ofServers
-                        : AccountFinder.atUrl(url, resolverClient(operator, clock), patience(given), log));
+                finder(given, requests, clock, log));
+    }
+
+    private static @Nullable AccountFinder finder(
+            BrokerOptions given, ServerRequests requests, BrokerClock clock, ServerLog log) {
+        OperatorOptions operator = given.authorization().operator();
+        URI url = operator.accountUrl();
+        if (url != null) {
+            return AccountFinder.atUrl(url, resolverClient(operator, clock), patience(given), log);
+        }
+        if (operator.asksServers()) {
+            return AccountFinder.amongServers(requests, log);
+        }
+        return operator.isEnabled() && operator.resolver() == null ? AccountFinder.inMemory(log) : null;
     }
 
     /** @throws IllegalArgumentException if the files of {@code resolver_tls} cannot be used */
@@ -78,17 +87,20 @@ record LoginServices(
     }
 
     /**
-     * The accounts that requests may change; null if these come with the configuration.
+     * The accounts that requests may change; null without operators.
      *
      * @param renew reads them again
      */
     @Nullable
-    AccountRegistry registry(OperatorOptions operator, Disk disk, Runnable renew) {
+    AccountRegistry registry(Supplier<OperatorOptions> inForce, Disk disk, Runnable renew) {
+        OperatorOptions operator = inForce.get();
         if (finder != null) {
             return new FoundAccounts(finder, operator.asksServers());
         }
         ResolverOptions resolver = operator.resolver();
-        return resolver == null ? null : new KeptAccounts(disk, resolver, renew);
+        return resolver == null
+                ? null
+                : new KeptAccounts(disk, resolver, () -> inForce.get().accounts(), renew);
     }
 
     /** How long others may take to decide: a little less than the clients' time, so that they learn that they were turned away. */

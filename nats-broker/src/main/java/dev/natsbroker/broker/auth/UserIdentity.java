@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.auth;
 
+import dev.natsbroker.broker.message.SignedUser;
 import dev.natsbroker.broker.subject.Subjects;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ public final class UserIdentity {
     private final UserLimits limits;
     private final boolean proxyRequired;
     private final @Nullable String proxy;
+    private final @Nullable SignedUser signed;
 
     private UserIdentity(
             @Nullable String name,
@@ -27,7 +29,9 @@ public final class UserIdentity {
             boolean verified,
             UserLimits limits,
             boolean proxyRequired,
-            @Nullable String proxy) {
+            @Nullable String proxy,
+            @Nullable SignedUser signed) {
+        this.signed = signed;
         this.limits = limits;
         this.proxyRequired = proxyRequired;
         this.proxy = proxy;
@@ -46,18 +50,18 @@ public final class UserIdentity {
             @Nullable Permissions permissions,
             @Nullable String nkey,
             @Nullable String secret) {
-        return new UserIdentity(name, accountName, permissions, nkey, secret, true, UserLimits.NONE, false, null);
+        return new UserIdentity(name, accountName, permissions, nkey, secret, true, UserLimits.NONE, false, null, null);
     }
 
     /** A client of a server without authentication, by the name that it gave itself. */
     static UserIdentity unverified(@Nullable String name, String accountName) {
-        return new UserIdentity(name, accountName, null, null, null, false, UserLimits.NONE, false, null);
+        return new UserIdentity(name, accountName, null, null, null, false, UserLimits.NONE, false, null, null);
     }
 
     /** A client that has shown a token, which is the {@code secret}. */
     public static UserIdentity ofToken(
             String nkey, String accountName, @Nullable Permissions permissions, String secret, UserLimits limits) {
-        return new UserIdentity(nkey, accountName, permissions, nkey, secret, true, limits, false, null);
+        return new UserIdentity(nkey, accountName, permissions, nkey, secret, true, limits, false, null, null);
     }
 
     /** The name that monitoring shows: the user name, the public NKey, {@code [REDACTED]} for a token, or null. */
@@ -108,13 +112,13 @@ public final class UserIdentity {
 
     /** The same user, for whose connections a trusted proxy has to vouch. */
     public UserIdentity needingProxy() {
-        return new UserIdentity(name, accountName, permissions, nkey, secret, verified, limits, true, proxy);
+        return new UserIdentity(name, accountName, permissions, nkey, secret, verified, limits, true, proxy, signed);
     }
 
     /** The same client, for whose connection this proxy has vouched; none if that is null. */
     UserIdentity by(@Nullable String vouching) {
         return new UserIdentity(
-                name, accountName, permissions, nkey, secret, verified, limits, proxyRequired, vouching);
+                name, accountName, permissions, nkey, secret, verified, limits, proxyRequired, vouching, signed);
     }
 
     boolean needsProxy() {
@@ -125,9 +129,15 @@ public final class UserIdentity {
         return proxyRequired && proxy == null;
     }
 
-    /** Whether the client was let in by a signed token. */
-    public boolean hasToken() {
-        return nkey != null && secret != null;
+    /** What the user's token says; null outside of operator mode. */
+    public @Nullable SignedUser signed() {
+        return signed;
+    }
+
+    /** The same client, with what its token says. */
+    public UserIdentity signedAs(SignedUser user) {
+        return new UserIdentity(
+                name, accountName, permissions, nkey, secret, verified, limits, proxyRequired, proxy, user);
     }
 
     /** Whether the client proved who it is, rather than just said so. */
@@ -138,18 +148,18 @@ public final class UserIdentity {
     /** The same client with other permissions; null for no restriction. */
     public UserIdentity withPermissions(@Nullable Permissions newPermissions) {
         return new UserIdentity(
-                name, accountName, newPermissions, nkey, secret, verified, limits, proxyRequired, proxy);
+                name, accountName, newPermissions, nkey, secret, verified, limits, proxyRequired, proxy, signed);
     }
 
     /** The same client under another name. */
     public UserIdentity named(@Nullable String displayName) {
         return new UserIdentity(
-                displayName, accountName, permissions, nkey, secret, verified, limits, proxyRequired, proxy);
+                displayName, accountName, permissions, nkey, secret, verified, limits, proxyRequired, proxy, signed);
     }
 
     /** The same client on a server that does not authenticate any more. */
     UserIdentity withoutRestrictions(String account) {
-        return new UserIdentity(name, account, null, nkey, secret, verified, limits, proxyRequired, proxy);
+        return new UserIdentity(name, account, null, nkey, secret, verified, limits, proxyRequired, proxy, signed);
     }
 
     /** Leaves the secret out. */

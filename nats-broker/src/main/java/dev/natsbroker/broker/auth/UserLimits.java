@@ -8,9 +8,10 @@ import dev.natsbroker.broker.config.AccountLimits;
  * @param maxSubscriptions subscriptions of one connection
  * @param maxPayload largest message including headers, in bytes
  * @param expiresSeconds when the client has to leave, in seconds since 1970; 0 for never
+ * @param endsWithAccount whether it is the account that expires then
  */
-public record UserLimits(int maxSubscriptions, int maxPayload, long expiresSeconds) {
-    public static final UserLimits NONE = new UserLimits(AccountLimits.UNLIMITED, AccountLimits.UNLIMITED, 0);
+public record UserLimits(int maxSubscriptions, int maxPayload, long expiresSeconds, boolean endsWithAccount) {
+    public static final UserLimits NONE = new UserLimits(AccountLimits.UNLIMITED, AccountLimits.UNLIMITED, 0, false);
 
     /** The smaller of two limits. */
     public static int smaller(int one, int other) {

@@ -349,11 +349,15 @@ final class ClientSession implements ClientOperations {
 
     void settingsChanged() {
         settings = connection.settings();
-        maxPayload = login.maxPayload(settings.maxPayload());
         trace.settingsChanged();
         liveness.settingsChanged();
         login.settingsChanged();
+        maxPayload = login.maxPayload(settings.maxPayload());
         subscriptions.permissionsChanged();
+        int max = login.maxSubscriptions();
+        if (login.signed() != null && max >= 0 && subscriptions.count() > max && !connection.isClosing()) {
+            fail(ProtocolError.MAX_SUBSCRIPTIONS, CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED);
+        }
     }
 
     /** Tells a client that understands it that the server's INFO changed. */
@@ -409,6 +413,8 @@ final class ClientSession implements ClientOperations {
                 login.userName(),
                 login.accountName(),
                 login.proxy(),
+                login.signed(),
+                login.userLimits().expiresSeconds(),
                 withSubscriptions ? subscriptions.snapshot() : List.of());
     }
 }

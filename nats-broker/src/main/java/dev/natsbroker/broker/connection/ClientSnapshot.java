@@ -3,6 +3,7 @@ package dev.natsbroker.broker.connection;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.OriginInfo;
+import dev.natsbroker.broker.message.SignedUser;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param rttNanos the time that the last PING took, 0 if not known yet
  * @param tls what was agreed in the TLS handshake, or null without TLS
  * @param proxy the public key of the proxy that vouched for the client, or null
+ * @param signed what the user's token says; null outside of operator mode
+ * @param expiresSeconds when the client has to leave, in seconds since 1970; 0 for never
  */
 public record ClientSnapshot(
         Traffic traffic,
@@ -27,6 +30,8 @@ public record ClientSnapshot(
         @Nullable String user,
         String account,
         @Nullable String proxy,
+        @Nullable SignedUser signed,
+        long expiresSeconds,
         List<SubscriptionSnapshot> subscriptionList) {
     /** The client as advisories show it. */
     public OriginInfo origin() {
@@ -40,7 +45,8 @@ public record ClientSnapshot(
                 name,
                 lang,
                 version,
-                rttNanos);
+                rttNanos,
+                signed);
     }
 
     /**

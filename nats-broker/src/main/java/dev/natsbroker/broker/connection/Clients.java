@@ -93,6 +93,7 @@ public final class Clients {
         this.settings = newSettings;
         this.webSocketSettings = forWebSocket;
         refresh();
+        SurplusClients.turnAway(this);
     }
 
     /** Open connections look again at what applies to them: their account has changed. */

@@ -13,6 +13,7 @@ import dev.natsbroker.broker.auth.UserLimits;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.SignedUser;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ConnectOptions;
@@ -160,17 +161,35 @@ final class Login {
             }
         } else if (result instanceof AuthResult.Rejected rejected) {
             refusedName = credentials.displayName();
+            tellService(rejected);
             reject(rejected.reason(), rejected.refusal());
         }
     }
 
+    private void tellService(AuthResult.Rejected rejected) {
+        String name = rejected.serviceAccount();
+        Account asked = name == null ? null : clients.accounts().find(name);
+        if (asked != null) {
+            ClosedClient client = new ClosedClient(
+                    connection.snapshot(false),
+                    CloseReason.AUTHENTICATION_FAILURE,
+                    clients.clock().now());
+            clients.watcher().refusedByService(client, asked, rejected.reason());
+        }
+    }
+
     private void reject(String reason, Refusal refusal) {
+        switch (refusal) {
+            case REVOKED -> session.fail(ProtocolError.AUTHENTICATION_REVOKED);
+            case ACCOUNT_ENDED -> session.fail(ProtocolError.ACCOUNT_EXPIRED);
+            case CREDENTIALS -> violation(reason, CloseReason.AUTHENTICATION_FAILURE);
+            case PROXY_NOT_TRUSTED -> violation(reason, CloseReason.PROXY_NOT_TRUSTED);
+            case PROXY_REQUIRED -> violation(reason, CloseReason.PROXY_REQUIRED);
+        }
+    }
+
+    private void violation(String reason, CloseReason closeReason) {
         clients.log().error(connection.label() + reason);
-        CloseReason closeReason = switch (refusal) {
-            case CREDENTIALS -> CloseReason.AUTHENTICATION_FAILURE;
-            case PROXY_NOT_TRUSTED -> CloseReason.PROXY_NOT_TRUSTED;
-            case PROXY_REQUIRED -> CloseReason.PROXY_REQUIRED;
-        };
         session.fail(ProtocolError.AUTHORIZATION_VIOLATION, closeReason);
     }
 
@@ -201,7 +220,10 @@ final class Login {
                 if (clients.clock().epochNanos() < expires) {
                     awaitExpiry();
                 } else {
-                    session.fail(ProtocolError.AUTHENTICATION_EXPIRED);
+                    session.fail(
+                            userLimits().endsWithAccount()
+                                    ? ProtocolError.ACCOUNT_EXPIRED
+                                    : ProtocolError.AUTHENTICATION_EXPIRED);
                     connection.flush();
                 }
             });
@@ -239,12 +261,7 @@ final class Login {
         }
         UserIdentity now = authenticator.find(known);
         if (now == null) {
-            Refusal refusal = authenticator.refusalOf(known);
-            if (known.hasToken() && refusal == Refusal.CREDENTIALS) {
-                session.fail(ProtocolError.AUTHENTICATION_REVOKED);
-            } else {
-                reject("authentication no longer valid - " + logUser(), refusal);
-            }
+            reject("authentication no longer valid - " + logUser(), authenticator.refusalOf(known));
             connection.flush();
         } else {
             identity = now;
@@ -282,7 +299,7 @@ final class Login {
                 account.limits().maxSubscriptions(), userLimits().maxSubscriptions());
     }
 
-    private UserLimits userLimits() {
+    UserLimits userLimits() {
         UserIdentity known = identity;
         return known == null ? UserLimits.NONE : known.limits();
     }
@@ -325,6 +342,13 @@ final class Login {
     String proxy() {
         UserIdentity known = identity;
         return known == null ? null : known.proxy();
+    }
+
+    /** What the user's token says; null outside of operator mode. */
+    @Nullable
+    SignedUser signed() {
+        UserIdentity known = identity;
+        return known == null ? null : known.signed();
     }
 
     String accountName() {

@@ -8,6 +8,7 @@ import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +53,11 @@ public final class AccountFinder {
      */
     public static AccountFinder atUrl(URI url, HttpClient.Builder http, Duration patience, ServerLog log) {
         return new AccountFinder(new AccountUrl(url, http, patience), log);
+    }
+
+    /** Asks nobody: it only keeps the newer tokens of preloaded accounts, until a reload. */
+    public static AccountFinder inMemory(ServerLog log) {
+        return new AccountFinder(new NoAccountSource(), log);
     }
 
     /** Asks other servers. */
@@ -147,19 +153,32 @@ public final class AccountFinder {
         return search;
     }
 
-    /** Takes a newer token of an account that was found before; returns whether it was. */
+    /** Takes a newer token of an account that is known; returns whether it is. */
     boolean update(String account, String token) {
         Renewal ready = renewal;
-        String before = ready == null ? null : found.replace(account, token);
-        if (ready == null || before == null) {
+        if (ready == null || !found.containsKey(account) && !isInForce(account, ready)) {
             return false;
         }
+        String before = found.put(account, token);
         try {
             ready.renew().run();
             return true;
         } catch (IllegalArgumentException e) {
-            found.put(account, before); // the server cannot work with the new one
+            found.compute(account, (key, refused) -> before); // the server cannot work with the new one
             throw e;
+        }
+    }
+
+    private static boolean isInForce(String account, Renewal ready) {
+        return ready.inForce().get() instanceof TokenAuthenticator present
+                && present.mode().accounts().containsKey(account);
+    }
+
+    /** Forgets accounts: their users have to leave, and the next login looks them up again. */
+    void forget(List<String> accounts) {
+        Renewal ready = renewal;
+        if (ready != null && found.keySet().removeAll(accounts)) {
+            ready.renew().run();
         }
     }
 

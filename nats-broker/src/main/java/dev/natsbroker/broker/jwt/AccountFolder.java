@@ -64,12 +64,12 @@ final class AccountFolder {
         disk.syncDirectory(options.directory());
     }
 
-    /** Deletes an account; returns whether it was there. */
-    boolean delete(String account) throws IOException {
+    /** Deletes an account, if it is there. */
+    void delete(String account) throws IOException {
         Path path = path(account);
         if (!NKey.isPublicKey(NKey.Type.ACCOUNT, account)
                 || !disk.exists(path)) { // a request must not name other files
-            return false;
+            return;
         }
         if (options.hardDelete()) {
             disk.delete(path);
@@ -77,7 +77,6 @@ final class AccountFolder {
             disk.move(path, path.resolveSibling(path.getFileName() + DELETED));
         }
         disk.syncDirectory(options.directory());
-        return true;
     }
 
     /** The token that an account had when it was deleted, or null if none is kept. */
@@ -90,7 +89,7 @@ final class AccountFolder {
     /** Why accounts may not be deleted, or null if they may. */
     @Nullable
     String refusesDeletion() {
-        return options.allowDelete() ? null : "delete is not allowed: set allow_delete in the resolver's block";
+        return options.allowDelete() ? null : "delete must be enabled in server config";
     }
 
     private Path path(String account) {

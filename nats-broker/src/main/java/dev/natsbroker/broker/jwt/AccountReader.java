@@ -140,7 +140,7 @@ final class AccountReader {
      * An import names its subject as the first publisher knows it, unless {@code local_subject} is given: then it is the subject of the account
      * that exports.
      */
-    private static ImportOptions imported(JsonNode imported) {
+    static ImportOptions imported(JsonNode imported) {
         SharedKind kind = kind(imported);
         String account = imported.path("account").asString("");
         String subject = imported.path("subject").asString("");

@@ -41,13 +41,11 @@ public interface AccountRegistry {
     Update update(@Nullable String account, String text);
 
     /**
-     * Deletes the accounts that a request names, which an operator has signed.
+     * Deletes those of these accounts that are there.
      *
-     * @param trusted the keys of trusted operators
-     * @return how many were there
-     * @throws IllegalArgumentException if the request cannot be followed
+     * @throws IllegalArgumentException if that is not allowed, or the server cannot work without them
      */
-    int delete(String text, List<String> trusted);
+    void delete(List<String> accounts);
 
     /**
      * What has become of a token.

@@ -8,10 +8,12 @@ import dev.natsbroker.broker.config.SharingCheck;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.subject.MappingTable;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,7 @@ final class AccountSet {
     private final long seconds;
     private final ServerLog log;
     private final Map<String, AccountOptions> accounts = new LinkedHashMap<>();
+    private final Map<String, List<Activations>> privateExports = new HashMap<>();
 
     private long changesAt;
 
@@ -43,6 +46,9 @@ final class AccountSet {
 
     Map<String, AccountOptions> options() {
         trusted.values().removeIf(account -> !read(account));
+        // Only now: an export must not name an importer that is taken out afterwards.
+        accounts.replaceAll((key, account) -> account.withExports(
+                exports(Objects.requireNonNull(trusted.get(key)), account).toArray(ExportOptions[]::new)));
         SharingCheck check = new SharingCheck(Map.copyOf(accounts));
         accounts.replaceAll((key, account) -> account.withExports(account.exports().stream()
                         .filter(export -> isFine(key, check.problemOf(export)))
@@ -62,8 +68,8 @@ final class AccountSet {
 
     private boolean read(TrustedAccount account) {
         try {
-            AccountOptions read = AccountReader.read(account.token());
-            accounts.put(account.key(), read.withExports(exports(account, read).toArray(ExportOptions[]::new)));
+            AccountRules.requireKept(account.token(), tokens);
+            accounts.put(account.key(), AccountReader.read(account.token()));
             return true;
         } catch (IllegalArgumentException e) {
             log.warn("The JWT of account " + account.key() + " cannot be used, and nobody can log in to it: "
@@ -95,8 +101,19 @@ final class AccountSet {
         Set<String> seen = new HashSet<>();
         return account.imports().stream()
                 .filter(imported -> isFine(key, check.problemOf(key, imported)))
+                .filter(imported -> isFine(key, missingActivation(key, imported)))
                 .filter(imported -> seen.add(imported.kind() + " " + imported.account() + ' ' + imported.subject()))
                 .toArray(ImportOptions[]::new);
+    }
+
+    private @Nullable String missingActivation(String key, ImportOptions imported) {
+        TrustedAccount importer = Objects.requireNonNull(trusted.get(key));
+        boolean isAllowed = privateExports.getOrDefault(imported.account(), List.of()).stream()
+                .filter(export -> export.concerns(imported))
+                .allMatch(export -> export.allows(importer, imported, seconds));
+        return isAllowed
+                ? null
+                : "the import of " + imported.subject() + " has no valid activation token: ask the exporter for one";
     }
 
     /** The exports; those that need an activation are open to the accounts that have one, and left out if there is none. */
@@ -110,6 +127,9 @@ final class AccountSet {
                 continue;
             }
             Activations activations = new Activations(account, claims.path(i), tokens);
+            privateExports
+                    .computeIfAbsent(account.key(), key -> new ArrayList<>())
+                    .add(activations);
             List<String> approved = trusted.values().stream()
                     .filter(importer -> isAnyValid(activations.of(importer)))
                     .map(TrustedAccount::key)

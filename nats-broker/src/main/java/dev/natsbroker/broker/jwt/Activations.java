@@ -1,6 +1,9 @@
 package dev.natsbroker.broker.jwt;
 
+import dev.natsbroker.broker.config.ImportOptions;
+import dev.natsbroker.broker.subject.SubjectPairing;
 import dev.natsbroker.broker.subject.Subjects;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +31,23 @@ record Activations(TrustedAccount exporter, JsonNode export, VerifiedTokens toke
         return activations;
     }
 
+    /** Whether the export is about all that an import takes. */
+    boolean concerns(ImportOptions imported) {
+        return AccountReader.kind(export) == imported.kind() && covers(export, imported);
+    }
+
+    /** Whether an account may have this import at a time: an activation for one part of an export opens no other part. */
+    boolean allows(TrustedAccount importer, ImportOptions imported, long seconds) {
+        return of(importer).stream().anyMatch(token -> token.isValidAt(seconds) && covers(token.nats(), imported));
+    }
+
+    /** Whether the subject of an export or an activation covers what an import takes, however that writes its wildcards. */
+    static boolean covers(JsonNode granted, ImportOptions imported) {
+        return Subjects.covers(
+                granted.path("subject").asString("").getBytes(StandardCharsets.UTF_8),
+                SubjectPairing.of(imported.subject(), imported.localSubject()).fromPattern());
+    }
+
     private @Nullable Token read(String text) {
         try {
             return tokens.read(text, Token.Kind.ACTIVATION);
@@ -43,10 +63,7 @@ record Activations(TrustedAccount exporter, JsonNode export, VerifiedTokens toke
         return isFromExporter
                 && token.subject().equals(importer.key())
                 && !isRevoked(token)
-                && AccountReader.kindNamed(token.nats().path("kind").asString("")) == AccountReader.kind(export)
-                && Subjects.covers(
-                        export.path("subject").asString(""),
-                        token.nats().path("subject").asString(""));
+                && AccountReader.kindNamed(token.nats().path("kind").asString("")) == AccountReader.kind(export);
     }
 
     private boolean isRevoked(Token token) {

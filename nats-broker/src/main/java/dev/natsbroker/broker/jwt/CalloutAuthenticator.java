@@ -120,7 +120,8 @@ public final class CalloutAuthenticator implements Authenticator {
                 account,
                 permissions == null ? null : Permissions.of(permissions),
                 DECIDED_BY_SERVICE,
-                TokenLimits.of(user.nats(), TokenLimits.end(user.expires(), UserTimes.endOfWindow(user.nats(), now)))));
+                TokenLimits.of(
+                        user.nats(), TokenLimits.end(user.expires(), UserTimes.endOfWindow(user.nats(), now)), 0)));
         return TokenUsers.needsProxy(user.nats()) ? identity.needingProxy() : identity;
     }
 

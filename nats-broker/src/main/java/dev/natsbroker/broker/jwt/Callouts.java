@@ -75,14 +75,16 @@ final class Callouts {
                             try {
                                 return accept.apply(read(service, user, answer));
                             } catch (InvalidTokenException e) {
-                                return CompletableFuture.completedFuture(rejected(String.valueOf(e.getMessage())));
+                                return CompletableFuture.completedFuture(
+                                        rejected(service, String.valueOf(e.getMessage())));
                             }
                         },
                         slow);
     }
 
-    static AuthResult rejected(String why) {
-        return new AuthResult.Rejected("authentication error - auth callout: " + why);
+    private static AuthResult rejected(Service service, String why) {
+        return new AuthResult.Rejected(
+                "authentication error - auth callout: " + why, AuthResult.Refusal.CREDENTIALS, service.account());
     }
 
     private byte[] request(Service service, String user, Credentials credentials) {

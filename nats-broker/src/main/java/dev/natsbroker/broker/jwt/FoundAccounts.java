@@ -5,7 +5,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Accounts that were looked up. Whoever has them can send newer tokens, but no other accounts. */
+/** Accounts that were looked up or preloaded. Whoever has them can send newer tokens, but no other accounts. */
 public final class FoundAccounts implements AccountRegistry {
     private final AccountFinder finder;
     private final boolean isCache;
@@ -19,7 +19,7 @@ public final class FoundAccounts implements AccountRegistry {
     @Override
     public List<String> requests() {
         return isCache
-                ? List.of("CLAIMS.UPDATE", "CLAIMS.LIST", "ACCOUNT.*.CLAIMS.UPDATE")
+                ? List.of("CLAIMS.UPDATE", "CLAIMS.LIST", "CLAIMS.DELETE", "ACCOUNT.*.CLAIMS.UPDATE")
                 : List.of("ACCOUNT.*.CLAIMS.UPDATE");
     }
 
@@ -38,7 +38,7 @@ public final class FoundAccounts implements AccountRegistry {
     }
 
     @Override
-    public int delete(String text, List<String> trusted) {
-        throw new IllegalArgumentException("delete is not allowed: the server has looked its accounts up elsewhere");
+    public void delete(List<String> accounts) {
+        finder.forget(accounts);
     }
 }

@@ -12,15 +12,22 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The accounts that operators send to the running server, and take away: a folder keeps them. */
 public final class KeptAccounts implements AccountRegistry {
     private final AccountFolder folder;
+    private final Supplier<Map<String, String>> preloaded;
     private final Runnable onChange;
 
-    /** @param onChange puts the accounts in force that the folder holds */
-    public KeptAccounts(Disk disk, ResolverOptions options, Runnable onChange) {
+    /**
+     * @param preloaded the tokens of {@code resolver_preload}, over which those of the folder win
+     * @param onChange puts the accounts in force that the folder holds
+     */
+    public KeptAccounts(
+            Disk disk, ResolverOptions options, Supplier<Map<String, String>> preloaded, Runnable onChange) {
+        this.preloaded = preloaded;
         this.folder = new AccountFolder(disk, options);
         this.onChange = onChange;
     }
@@ -40,7 +47,9 @@ public final class KeptAccounts implements AccountRegistry {
     @Override
     public SortedMap<String, String> all() {
         try {
-            return new TreeMap<>(folder.all());
+            SortedMap<String, String> all = new TreeMap<>(preloaded.get());
+            all.putAll(folder.all());
+            return all;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -60,25 +69,17 @@ public final class KeptAccounts implements AccountRegistry {
     }
 
     @Override
-    public int delete(String text, List<String> trusted) {
+    public void delete(List<String> accounts) {
         String refusal = folder.refusesDeletion();
         if (refusal != null) {
             throw new IllegalArgumentException(refusal);
         }
         try {
-            Token request = Token.read(text, Token.Kind.GENERIC);
-            if (!trusted.contains(request.issuer())) {
-                throw new IllegalArgumentException("no trusted operator has signed the request");
-            }
             SortedMap<String, String> before = folder.all();
-            int deleted = 0;
-            for (String account : TokenPermissions.texts(request.nats().path("accounts"))) {
-                deleted += folder.delete(account) ? 1 : 0;
+            for (String account : accounts) {
+                folder.delete(account);
             }
             putInForce(before);
-            return deleted;
-        } catch (InvalidTokenException e) {
-            throw new IllegalArgumentException(e.getMessage(), e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -87,14 +88,13 @@ public final class KeptAccounts implements AccountRegistry {
     /**
      * Takes those tokens of another server that a trusted operator has signed later than what this one has, or has deleted.
      *
-     * @param configured the tokens of {@code resolver_preload}
      * @return how many it has taken
      * @throws IllegalArgumentException if the server cannot work with them
      */
-    public int merge(Collection<String> offered, Map<String, String> configured, List<String> trusted) {
+    public int merge(Collection<String> offered, List<String> trusted) {
         try {
             SortedMap<String, String> before = folder.all();
-            Map<String, String> known = new HashMap<>(configured);
+            Map<String, String> known = new HashMap<>(preloaded.get());
             known.putAll(before);
             Set<String> seen = new HashSet<>(known.values());
             int taken = 0;

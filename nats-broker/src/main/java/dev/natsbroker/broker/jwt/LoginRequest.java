@@ -2,7 +2,6 @@ package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.auth.ClientDetails;
 import dev.natsbroker.broker.auth.Credentials;
-import dev.natsbroker.broker.config.ConnectionType;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -65,9 +64,11 @@ record LoginRequest(
         json.writeStringProperty("kind", "Client");
         json.writeStringProperty(
                 "type",
-                credentials.type() == ConnectionType.STANDARD
-                        ? "nats"
-                        : credentials.type().name().toLowerCase(Locale.ROOT));
+                switch (credentials.type()) {
+                    case STANDARD -> "nats";
+                    case LEAFNODE_WS -> "leafnode";
+                    default -> credentials.type().name().toLowerCase(Locale.ROOT);
+                });
         writeIfGiven(json, "nonce", credentials.nonce());
         json.writeEndObject();
     }

@@ -39,7 +39,7 @@ record Token(
         ACCOUNT(NKey.Type.ACCOUNT),
         USER(NKey.Type.USER),
         ACTIVATION(NKey.Type.ACCOUNT),
-        /** A request of an operator. */
+        /** A request of an operator. Those of {@code nsc} name no type. */
         GENERIC(NKey.Type.OPERATOR),
         /** The answer of a service that decides who may connect. */
         AUTHORIZATION_RESPONSE(NKey.Type.USER);
@@ -92,6 +92,7 @@ record Token(
             throw new InvalidTokenException("the algorithm is not " + ALGORITHM);
         }
         JsonNode claims = json(parts[1]);
+        ClaimShapes.require(claims);
         Token token = new Token(
                 claims.path("iss").asString(""),
                 claims.path("sub").asString(""),
@@ -135,7 +136,8 @@ record Token(
 
     void requireKind(Kind kind) {
         String found = nats.path("type").asString("");
-        if (!found.equalsIgnoreCase(kind.name()) || !NKey.isPublicKey(kind.subject, subject)) {
+        boolean isOfKind = found.equalsIgnoreCase(kind.name()) || kind == Kind.GENERIC && found.isEmpty();
+        if (!isOfKind || !NKey.isPublicKey(kind.subject, subject)) {
             throw new InvalidTokenException("expected a token of type "
                     + kind.name().toLowerCase(Locale.ROOT) + ", not " + (found.isEmpty() ? "one without type" : found));
         }

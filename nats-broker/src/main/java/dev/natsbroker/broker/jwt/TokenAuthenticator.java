@@ -103,7 +103,7 @@ public final class TokenAuthenticator implements Authenticator {
     private static CompletionStage<AuthResult> unlessInvalid(Supplier<CompletionStage<AuthResult>> decision) {
         try {
             return decision.get();
-        } catch (InvalidTokenException e) {
+        } catch (InvalidTokenException | IllegalArgumentException e) {
             return CompletableFuture.completedFuture(
                     new AuthResult.Rejected("authentication error - user JWT not valid: " + e.getMessage()));
         }
@@ -159,7 +159,8 @@ public final class TokenAuthenticator implements Authenticator {
         try {
             Token user = Token.readAgain(text, Token.Kind.USER);
             TrustedAccount account = users.accountOf(user);
-            return account.key().equals(known.accountName())
+            boolean isProven = account.allowsBearers() || !TokenUsers.isBearer(user, account);
+            return isProven && account.key().equals(known.accountName())
                     ? users.identity(user, account, text).named(known.name())
                     : null;
         } catch (InvalidTokenException | IllegalArgumentException e) {
@@ -167,9 +168,24 @@ public final class TokenAuthenticator implements Authenticator {
         }
     }
 
+    @Override
+    public AuthResult.Refusal refusalOf(UserIdentity known) {
+        String text = known.secret();
+        if (text == null || known.signed() == null) {
+            return AuthResult.Refusal.CREDENTIALS;
+        }
+        TrustedAccount account = mode.accounts().get(known.accountName());
+        if (account == null || !users.knowsAccount(account.key())) {
+            return AuthResult.Refusal.ACCOUNT_ENDED;
+        }
+        return account.hasRevoked(Token.readAgain(text, Token.Kind.USER))
+                ? AuthResult.Refusal.REVOKED
+                : AuthResult.Refusal.CREDENTIALS;
+    }
+
     /** Only the owner of the user's key can sign the nonce; a bearer need not be the owner. */
     private static void requireProof(Token user, TrustedAccount account, Credentials credentials) {
-        if (TokenUsers.claims(user, account).path("bearer_token").asBoolean(false)) {
+        if (TokenUsers.isBearer(user, account)) {
             if (!account.allowsBearers()) {
                 throw new InvalidTokenException("its account allows no bearer tokens");
             }

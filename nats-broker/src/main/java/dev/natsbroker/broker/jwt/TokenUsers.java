@@ -4,6 +4,7 @@ import dev.natsbroker.broker.auth.Credentials;
 import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.config.PermissionOptions;
+import dev.natsbroker.broker.message.SignedUser;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,7 @@ record TokenUsers(Map<String, TrustedAccount> accounts, Predicate<String> isWelc
                                 type -> type.equalsIgnoreCase(credentials.type().name()))) {
             throw new InvalidTokenException("the user may not connect by " + credentials.type());
         }
-        List<String> networks = TokenPermissions.texts(claims.path("src"));
+        List<String> networks = TokenLimits.networks(claims);
         if (!networks.isEmpty()
                 && networks.stream()
                         .noneMatch(network -> SourceNetwork.contains(
@@ -82,22 +83,38 @@ record TokenUsers(Map<String, TrustedAccount> accounts, Predicate<String> isWelc
         JsonNode claims = claims(user, account);
         PermissionOptions granted = TokenPermissions.read(claims);
         if (claims != user.nats()) {
-            if (TokenPermissions.read(user.nats()) != null) {
-                throw new InvalidTokenException("a user of a scoped signing key may not have permissions of its own");
+            if (TokenPermissions.read(user.nats()) != null || TokenLimits.areGiven(user.nats())) {
+                throw new InvalidTokenException(
+                        "a user of a scoped signing key may not have permissions or limits of its own");
             }
             granted = granted == null ? null : new UserTemplate(account.token(), user).fill(granted);
         }
         PermissionOptions options = granted == null ? account.defaultPermissions() : granted;
-        long end =
-                TokenLimits.end(user.expires(), account.token().expires(), UserTimes.endOfWindow(claims, clock.now()));
+        long end = TokenLimits.end(user.expires(), UserTimes.endOfWindow(claims, clock.now()));
         UserIdentity identity = UserIdentity.ofToken(
-                user.subject(),
-                account.key(),
-                options == null ? null : Permissions.of(options),
-                text,
-                TokenLimits.of(claims, end));
+                        user.subject(),
+                        account.key(),
+                        options == null ? null : Permissions.of(options),
+                        text,
+                        TokenLimits.of(claims, end, account.token().expires()))
+                .signedAs(signed(user, account, text));
         UserIdentity limited = account.service() == null ? identity : Callouts.withoutRequests(identity);
         return needsProxy(claims) ? limited.needingProxy() : limited;
+    }
+
+    private static SignedUser signed(Token user, TrustedAccount account, String text) {
+        String accountName = account.token().name();
+        return new SignedUser(
+                isBearer(user, account) ? null : text,
+                user.issuer(),
+                user.name(),
+                accountName.isEmpty() ? account.key() : accountName,
+                TokenPermissions.texts(user.nats().path("tags")));
+    }
+
+    /** Whether the token alone lets the user in. */
+    static boolean isBearer(Token user, TrustedAccount account) {
+        return claims(user, account).path("bearer_token").asBoolean(false);
     }
 
     /** Whether the user may only come by a trusted proxy. */

@@ -13,7 +13,7 @@ public final class VerifiedTokens {
 
     /** @throws InvalidTokenException if it is no such token */
     Token read(String text, Token.Kind kind) {
-        Token known = ofLastPass.get(text);
+        Token known = ofThisPass.containsKey(text) ? ofThisPass.get(text) : ofLastPass.get(text);
         if (known == null) {
             known = Token.read(text, kind);
         } else {

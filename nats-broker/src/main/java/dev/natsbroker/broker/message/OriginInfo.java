@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param language the language of its client library
  * @param version the version of its client library
  * @param roundTripNanos the last measured round trip, 0 if none
+ * @param signed what its token says; null outside of operator mode
  */
 public record OriginInfo(
         Instant start,
@@ -27,4 +28,10 @@ public record OriginInfo(
         @Nullable String name,
         @Nullable String language,
         @Nullable String version,
-        long roundTripNanos) {}
+        long roundTripNanos,
+        @Nullable SignedUser signed) {
+    /** The account's name for people. */
+    public String accountName() {
+        return signed == null ? account : signed.accountName();
+    }
+}

@@ -19,6 +19,8 @@ public enum ProtocolError {
     AUTHENTICATION_TIMEOUT("Authentication Timeout", CloseReason.AUTHENTICATION_TIMEOUT),
     /** What let the user in holds no longer. */
     AUTHENTICATION_EXPIRED("User Authentication Expired", CloseReason.AUTHENTICATION_EXPIRED),
+    /** The user's account has expired, or was deleted. */
+    ACCOUNT_EXPIRED("Account Authentication Expired", CloseReason.AUTHENTICATION_EXPIRED),
     /** Who let the user in has taken that back. */
     AUTHENTICATION_REVOKED("User Authentication Revoked", CloseReason.CREDENTIALS_REVOKED),
     /** {@code protocol} is neither 0 nor 1. */

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.message.HeaderEdit;
 import dev.natsbroker.broker.message.MessageOrigin;
 import dev.natsbroker.broker.message.OriginInfo;
+import dev.natsbroker.broker.message.SignedUser;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -99,8 +100,21 @@ public final class RequestInfo {
         appendRoundTrip(json, client.roundTripNanos());
         appendIfGiven(json, "server", server);
         appendIfGiven(json, "cluster", cluster.get());
+        appendToken(json, client.signed());
         json.append(",\"kind\":\"Client\"");
         appendIfGiven(json, "client_type", client.type());
+    }
+
+    private static void appendToken(StringBuilder json, @Nullable SignedUser signed) {
+        if (signed == null) {
+            return;
+        }
+        appendIfGiven(json, "jwt", signed.jwt());
+        appendIfGiven(json, "issuer_key", signed.issuerKey());
+        appendIfGiven(json, "name_tag", signed.name());
+        if (!signed.tags().isEmpty()) {
+            json.append(",\"tags\":").append(GoJson.compactText(signed.tags()));
+        }
     }
 
     private static void appendAccount(StringBuilder json, String account, @Nullable String service) {

@@ -1,9 +1,11 @@
 package dev.natsbroker.broker.system;
 
+import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.JsonWritable;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.jwt.AccountRegistry;
+import dev.natsbroker.broker.jwt.ClaimsCheck;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,9 +22,18 @@ final class ClaimsServices {
     private final AccountRegistry accounts;
     private final ServerIdentity server;
     private final Supplier<List<String>> operators;
+    private final Supplier<BrokerOptions> options;
 
-    /** @param operators the keys of trusted operators */
-    ClaimsServices(AccountRegistry accounts, ServerIdentity server, Supplier<List<String>> operators) {
+    /**
+     * @param operators the keys of trusted operators
+     * @param options those in force
+     */
+    ClaimsServices(
+            AccountRegistry accounts,
+            ServerIdentity server,
+            Supplier<List<String>> operators,
+            Supplier<BrokerOptions> options) {
+        this.options = options;
         this.accounts = accounts;
         this.server = server;
         this.operators = operators;
@@ -50,6 +61,7 @@ final class ClaimsServices {
 
     private byte[] update(@Nullable String account, String text) {
         try {
+            check().requireUpdate(account, text);
             AccountRegistry.Update update = accounts.update(account, text);
             return encode("data", new Done(update.account(), OK, update.result()));
         } catch (IllegalArgumentException e) {
@@ -60,11 +72,22 @@ final class ClaimsServices {
 
     private byte[] delete(String text) {
         try {
-            int deleted = accounts.delete(text, operators.get());
-            return encode("data", new Done(null, OK, "deleted " + deleted + " accounts"));
+            List<String> named = check().accountsToDelete(text);
+            accounts.delete(named);
+            return encode("data", new Done(null, OK, "deleted " + named.size() + " accounts"));
         } catch (IllegalArgumentException e) {
-            return encode("error", new Failed(null, FAILED, "deleted 0 accounts, failed: " + e.getMessage()));
+            return encode(
+                    "error",
+                    new Failed(
+                            null,
+                            FAILED,
+                            "delete accounts request by " + ClaimsCheck.senderOf(text) + " failed - "
+                                    + e.getMessage()));
         }
+    }
+
+    private ClaimsCheck check() {
+        return new ClaimsCheck(operators.get(), options.get());
     }
 
     /** All tokens, each with its account before it, and an empty message at the end. */

@@ -23,7 +23,6 @@ final class ClaimsSync implements LaneReceiver {
     private static final byte[] PACK = (SystemRequest.PREFIX + "CLAIMS.PACK").getBytes(StandardCharsets.US_ASCII);
     private static final int GATHERED_MAX = 1000;
 
-    private final BrokerView view;
     private final Account system;
     private final KeptAccounts accounts;
     private final Supplier<List<String>> operators;
@@ -40,7 +39,6 @@ final class ClaimsSync implements LaneReceiver {
             Supplier<List<String>> operators,
             SystemServices.Ways ways,
             ServerLog log) {
-        this.view = view;
         this.system = system;
         this.accounts = accounts;
         this.operators = operators;
@@ -88,8 +86,7 @@ final class ClaimsSync implements LaneReceiver {
     }
 
     private void merge(List<String> offered) {
-        int taken = accounts.merge(
-                offered, view.options().authorization().operator().accounts(), operators.get());
+        int taken = accounts.merge(offered, operators.get());
         if (taken > 0) {
             log.info("Took over " + taken + " JWTs of accounts from other servers");
         }

@@ -28,6 +28,9 @@ final class EventInterest implements InterestListener {
     /** Whether events may reach a subscription. */
     static boolean isForEvents(Subscription subscription) {
         String subject = new String(subscription.subject(), StandardCharsets.UTF_8);
+        if (subject.equals(SystemRequest.OLD_CLAIMS_UPDATE)) {
+            return false; // a request among the subjects of events, to which servers listen themselves
+        }
         return Subjects.collides(subject, "$SYS.SERVER.>") || Subjects.collides(subject, "$SYS.ACCOUNT.>");
     }
 

@@ -4,10 +4,11 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
+import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.Subscription;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /** One account whose requests are answered. Owned by the lane, but for its subscriptions, which come and go by the thread that serves it. */
 final class ServedAccount implements LaneReceiver {
@@ -18,20 +19,20 @@ final class ServedAccount implements LaneReceiver {
 
     private final SystemServices services;
     private final Account account;
-    private final SystemPublisher publisher;
+    private final Function<Account, Publisher> publishers;
     private final List<Subscription> subscriptions = new ArrayList<>();
     private int waiting;
 
-    ServedAccount(SystemServices services, Account account, SystemPublisher publisher) {
+    /** @param publishers asked only when there is an answer: most of many accounts never ask for one */
+    ServedAccount(SystemServices services, Account account, Function<Account, Publisher> publishers) {
         this.services = services;
         this.account = account;
-        this.publisher = publisher;
+        this.publishers = publishers;
     }
 
-    void subscribe(MessageSink sink, List<String> subjects) {
-        for (String subject : subjects) {
-            byte[] bytes = subject.getBytes(StandardCharsets.UTF_8);
-            Subscription subscription = new Subscription(sink, bytes, null, SID);
+    void subscribe(MessageSink sink, List<byte[]> subjects) {
+        for (byte[] subject : subjects) {
+            Subscription subscription = new Subscription(sink, subject, null, SID);
             subscriptions.add(subscription);
             account.interest().add(subscription);
         }
@@ -53,6 +54,7 @@ final class ServedAccount implements LaneReceiver {
     void finish(SystemRequest request, byte[] headers, List<byte[]> answers) {
         waiting--;
         if (request.reply().length > 0) {
+            SystemPublisher publisher = new SystemPublisher(publishers.apply(account));
             answers.forEach(answer -> publisher.publish(request.reply(), headers, answer));
         }
     }

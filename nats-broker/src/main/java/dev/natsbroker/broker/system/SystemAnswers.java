@@ -14,6 +14,7 @@ import dev.natsbroker.broker.monitoring.Page;
 import dev.natsbroker.broker.monitoring.Pages;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -104,7 +105,10 @@ final class SystemAnswers {
         OriginInfo client = origin.describe();
         ClientConnection connection = view.clients().find(client.id());
         Permissions permissions = connection == null ? null : connection.permissions();
-        return Answer.of(GoJson.tree(GoJson.compact(UserInfo.of(client, permissions))));
+        long expires = connection == null ? 0 : connection.snapshot(false).expiresSeconds();
+        long left =
+                expires == 0 ? 0 : TimeUnit.SECONDS.toNanos(expires - view.now().getEpochSecond());
+        return Answer.of(GoJson.tree(GoJson.compact(UserInfo.of(client, permissions, left))));
     }
 
     private byte @Nullable [] ofServer(SystemRequest request) {

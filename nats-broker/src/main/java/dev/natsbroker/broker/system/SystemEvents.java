@@ -8,6 +8,8 @@ import dev.natsbroker.broker.connection.ClosedClient;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.message.OriginInfo;
+import dev.natsbroker.broker.message.Publisher;
+import dev.natsbroker.broker.message.SignedUser;
 import dev.natsbroker.broker.protocol.CloseReason;
 import java.time.Instant;
 import java.util.LinkedHashSet;
@@ -16,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
@@ -33,6 +36,7 @@ final class SystemEvents implements ClientWatcher {
 
     private final Account system;
     private final Lane lane;
+    private final Function<Account, Publisher> publishers;
     private final SystemPublisher publisher;
     private final EventWriter events;
     private final ServerFigures figures;
@@ -47,19 +51,20 @@ final class SystemEvents implements ClientWatcher {
     /**
      * Events for {@code system}; {@link #follow} begins them.
      *
-     * @param publisher the way there from {@code lane}
+     * @param publishers the ways to accounts from {@code lane}
      * @param worker reads figures that take long
      */
     SystemEvents(
             Account system,
             Lane lane,
-            SystemPublisher publisher,
+            Function<Account, Publisher> publishers,
             EventWriter events,
             ServerFigures figures,
             Executor worker) {
         this.system = system;
         this.lane = lane;
-        this.publisher = publisher;
+        this.publishers = publishers;
+        this.publisher = new SystemPublisher(publishers.apply(system));
         this.events = events;
         this.figures = figures;
         this.worker = worker;
@@ -104,13 +109,24 @@ final class SystemEvents implements ClientWatcher {
         });
     }
 
+    /** Who runs the service may not be able to read the server's log, which is the only other place that says why. */
+    @Override
+    public void refusedByService(ClosedClient client, Account account, String reason) {
+        lane.execute(() -> new SystemPublisher(publishers.apply(account))
+                .publish("$SYS.ACCOUNT.CLIENT.AUTH.ERR", disconnect(client, reason)));
+    }
+
     private byte[] disconnect(ClosedClient closed) {
+        return disconnect(closed, closed.reason().text());
+    }
+
+    private byte[] disconnect(ClosedClient closed, String reason) {
         ClientSnapshot.Traffic traffic = closed.client().traffic();
         return events.write("client_disconnect", json -> {
             writeClient(json, closed.client().origin(), closed.stop());
             writeCount(json, "sent", traffic.inMessages(), traffic.inBytes());
             writeCount(json, "received", traffic.outMessages(), traffic.outBytes());
-            json.writeStringProperty("reason", closed.reason().text());
+            json.writeStringProperty("reason", reason);
         });
     }
 
@@ -137,10 +153,24 @@ final class SystemEvents implements ClientWatcher {
         if (stop != null) {
             json.writeStringProperty("stop", GoJson.text(stop));
         }
-        json.writeStringProperty("name_tag", client.account());
+        writeToken(json, client);
         json.writeStringProperty("kind", "Client");
         json.writeStringProperty("client_type", client.type());
         json.writeEndObject();
+    }
+
+    private static void writeToken(JsonGenerator json, OriginInfo client) {
+        SignedUser signed = client.signed();
+        if (signed != null) {
+            writeIfGiven(json, "jwt", signed.jwt());
+            json.writeStringProperty("issuer_key", signed.issuerKey());
+        }
+        json.writeStringProperty("name_tag", client.accountName());
+        if (signed != null && !signed.tags().isEmpty()) {
+            json.writeArrayPropertyStart("tags");
+            signed.tags().forEach(json::writeString);
+            json.writeEndArray();
+        }
     }
 
     private static void writeIfGiven(JsonGenerator json, String name, @Nullable String value) {

@@ -10,9 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /** A request for the server, copied out of its message. Immutable. */
 final class SystemRequest {
-    /** What the subjects of requests begin with, but for {@link SubscriberCount#SUBSCRIBERS}. */
+    /** What the subjects of requests begin with, but for {@link SubscriberCount#SUBSCRIBERS} and {@link #OLD_CLAIMS_UPDATE}. */
     static final String PREFIX = "$SYS.REQ.";
 
+    /** Where account servers of the time before {@link #PREFIX} send the token of an account. */
+    static final String OLD_CLAIMS_UPDATE = "$SYS.ACCOUNT.*.CLAIMS.UPDATE";
+
+    private static final String OLD_PREFIX = "$SYS.";
     private static final byte[] ACCEPT_ENCODING = "Accept-Encoding:".getBytes(StandardCharsets.US_ASCII);
 
     private final Account account;
@@ -29,12 +33,16 @@ final class SystemRequest {
         this.subject = new String(
                 message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), StandardCharsets.UTF_8);
         this.account = account;
-        this.tokens =
-                subject.startsWith(PREFIX) ? subject.substring(PREFIX.length()).split("\\.", -1) : new String[0];
+        this.tokens = tokensOf(subject);
         this.reply = Arrays.copyOfRange(bytes, message.replyOffset(), message.replyOffset() + message.replyLength());
         this.body = Arrays.copyOfRange(bytes, payload, message.bodyOffset() + message.bodyLength());
         this.acceptedEncoding = message.headersLength() == 0 ? null : HeaderLines.value(message, ACCEPT_ENCODING);
         this.origin = message.origin();
+    }
+
+    private static String[] tokensOf(String subject) {
+        String prefix = subject.startsWith(PREFIX) ? PREFIX : OLD_PREFIX;
+        return subject.startsWith(prefix) ? subject.substring(prefix.length()).split("\\.", -1) : new String[0];
     }
 
     /** The account of the sender. */
@@ -42,7 +50,7 @@ final class SystemRequest {
         return account;
     }
 
-    /** A token after {@code $SYS.REQ.}, from 0; empty if there are fewer. */
+    /** A token after {@code $SYS.REQ.}, or else after {@code $SYS.}, from 0; empty if there are fewer. */
     String token(int index) {
         return index < tokens.length ? tokens[index] : "";
     }

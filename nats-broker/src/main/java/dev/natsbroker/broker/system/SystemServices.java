@@ -11,6 +11,7 @@ import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.Pages;
 import dev.natsbroker.broker.runtime.ServerLog;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -27,11 +28,11 @@ import org.jspecify.annotations.Nullable;
 public final class SystemServices {
 
     /** What every account may ask for; an answer shows nothing of other accounts. */
-    private static final List<String> OF_ACCOUNTS =
-            List.of("ACCOUNT.PING.CONNZ", "ACCOUNT.PING.STATZ", "SERVER.PING.CONNZ");
+    private static final List<byte[]> OF_ACCOUNTS =
+            subjectsOf(List.of("ACCOUNT.PING.CONNZ", "ACCOUNT.PING.STATZ", "SERVER.PING.CONNZ"));
 
     /** What only the server of the client that asks can know. */
-    private static final String USER_INFO = "USER.INFO";
+    private static final List<byte[]> USER_INFO = subjectsOf(List.of("USER.INFO"));
 
     private static final List<String> OF_SERVERS = List.of(
             "IDZ",
@@ -105,17 +106,13 @@ public final class SystemServices {
                 figures,
                 new ServerCommands(view.clients(), administration.reload()),
                 pages,
-                accounts == null ? null : new ClaimsServices(accounts, server, administration.operators()));
+                accounts == null
+                        ? null
+                        : new ClaimsServices(accounts, server, administration.operators(), view::options));
         Account system = view.accounts().systemAccount();
         this.events = system == null
                 ? null
-                : new SystemEvents(
-                        system,
-                        ways.lane(),
-                        new SystemPublisher(ways.publishers().apply(system)),
-                        writer,
-                        figures,
-                        ways.worker());
+                : new SystemEvents(system, ways.lane(), ways.publishers(), writer, figures, ways.worker());
     }
 
     /** Begins to answer, and to tell what happens. */
@@ -161,18 +158,23 @@ public final class SystemServices {
     }
 
     private ServedAccount serve(Account account) {
-        ServedAccount made = new ServedAccount(
-                this, account, new SystemPublisher(ways.publishers().apply(account)));
-        made.subscribe(ways.intake().localSinkOf(made), List.of(SystemRequest.PREFIX + USER_INFO));
-        made.subscribe(ways.intake().sinkOf(made), subjects(account.isSystem()));
+        ServedAccount made = new ServedAccount(this, account, ways.publishers());
+        made.subscribe(ways.intake().localSinkOf(made), USER_INFO);
+        made.subscribe(ways.intake().sinkOf(made), account.isSystem() ? subjectsOfSystem() : OF_ACCOUNTS);
         return made;
     }
 
-    private List<String> subjects(boolean ofSystem) {
-        List<String> subjects = new ArrayList<>();
-        (ofSystem ? requestsOfSystem() : OF_ACCOUNTS).forEach(name -> subjects.add(SystemRequest.PREFIX + name));
-        if (ofSystem) {
-            subjects.add(SubscriberCount.SUBSCRIBERS);
+    private static List<byte[]> subjectsOf(List<String> requests) {
+        return requests.stream()
+                .map(name -> (SystemRequest.PREFIX + name).getBytes(StandardCharsets.UTF_8))
+                .toList();
+    }
+
+    private List<byte[]> subjectsOfSystem() {
+        List<byte[]> subjects = new ArrayList<>(subjectsOf(requestsOfSystem()));
+        subjects.add(SubscriberCount.SUBSCRIBERS.getBytes(StandardCharsets.UTF_8));
+        if (!aboutClaims.isEmpty()) {
+            subjects.add(SystemRequest.OLD_CLAIMS_UPDATE.getBytes(StandardCharsets.UTF_8));
         }
         return subjects;
     }

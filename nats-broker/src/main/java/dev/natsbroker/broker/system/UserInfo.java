@@ -6,6 +6,7 @@ import dev.natsbroker.broker.config.ResponseOptions;
 import dev.natsbroker.broker.config.SubjectRules;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.message.OriginInfo;
+import dev.natsbroker.broker.message.SignedUser;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,9 @@ record UserInfo(
         String user,
         String account,
         String accountName,
-        @OmitEmpty @Nullable Granted permissions) {
+        @OmitEmpty @Nullable String userName,
+        @OmitEmpty @Nullable Granted permissions,
+        @OmitEmpty long expires) {
     /** What the user may do; what is not restricted is left out. */
     record Granted(
             @OmitEmpty @Nullable Rules publish,
@@ -32,12 +35,16 @@ record UserInfo(
     /** @param ttl how long requests may be answered, in nanoseconds */
     record Responses(int max, long ttl) {}
 
-    static UserInfo of(OriginInfo client, @Nullable Permissions permissions) {
+    /** @param leftNanos how long the client may stay; 0 for ever */
+    static UserInfo of(OriginInfo client, @Nullable Permissions permissions, long leftNanos) {
+        SignedUser signed = client.signed();
         return new UserInfo(
                 Objects.requireNonNullElse(client.user(), ""),
                 client.account(),
-                client.account(),
-                permissions == null ? null : granted(permissions));
+                client.accountName(),
+                signed == null ? null : signed.name(),
+                permissions == null ? null : granted(permissions),
+                leftNanos);
     }
 
     private static Granted granted(Permissions permissions) {

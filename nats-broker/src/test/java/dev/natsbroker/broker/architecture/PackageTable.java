@@ -63,7 +63,7 @@ final class PackageTable {
         clusterRow("cluster.leaf", "cluster");
         clusterRow("cluster.gateway", "cluster");
         row("json", "text");
-        row("jwt", "auth", "config", "disk", "json", "subject", "runtime");
+        row("jwt", "auth", "config", "disk", "json", "message", "subject", "runtime");
         row("disk");
         row("replication", "runtime");
         row(

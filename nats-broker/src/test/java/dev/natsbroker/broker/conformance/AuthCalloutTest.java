@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.auth.NKey;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Base64;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -47,7 +48,10 @@ class AuthCalloutTest {
 
     /** Answers the next request: {@code user} are the claims of the user, {@code signer} signs all. */
     private void answer(NKey signer, String audience, String user) {
-        JetStreamWire.Message request = service.next(requests);
+        answer(service.next(requests), signer, audience, user);
+    }
+
+    private void answer(JetStreamWire.Message request, NKey signer, String audience, String user) {
         JsonNode claims = claims(request.payload());
         String key = claims.path("nats").path("user_nkey").stringValue();
         String server = claims.path("nats").path("server_id").path("id").stringValue();
@@ -149,6 +153,54 @@ class AuthCalloutTest {
         assertThat(client.readLine()).isEqualTo("-ERR 'Authorization Violation'");
         client.expectClosed();
         client.close();
+    }
+
+    @Test
+    void shouldTellTheServiceWhyItsAnswerLetNobodyIn() {
+        int refusals = service.listen("$SYS.ACCOUNT.CLIENT.AUTH.ERR");
+        try (RawClient client = connect("alice")) {
+            answer(ISSUER, "NOPE", "");
+
+            client.expect("-ERR 'Authorization Violation'\r\n");
+            assertThat(service.next(refusals).payload())
+                    .contains("alice", "NOPE")
+                    .doesNotContain("secret");
+        }
+    }
+
+    @Test
+    void shouldGoByTheFirstOfTwoAnswers() {
+        try (RawClient client = connect("alice")) {
+            JetStreamWire.Message request = service.next(requests);
+            answer(request, ISSUER, "APP", "'pub':{'deny':['x']}");
+            client.expect("PONG\r\n");
+
+            answer(request, ISSUER, "APP", "");
+
+            expectThatOthersGetIn();
+            client.send("PUB x 0\r\n\r\n").expect("-ERR 'Permissions Violation for Publish to \"x\"'\r\n");
+        }
+    }
+
+    @Test
+    void shouldLetNobodyInByALateAnswer() {
+        try (RawClient client = connect("alice")) {
+            JetStreamWire.Message request = service.next(requests);
+            server.advance(Duration.ofSeconds(1));
+            assertThat(client.readUntilClosed()).startsWith("-ERR 'Auth").doesNotContain("PONG");
+
+            answer(request, ISSUER, "APP", "");
+
+            expectThatOthersGetIn();
+        }
+    }
+
+    /** Answers are read in their order, so this also waits for those before. */
+    private void expectThatOthersGetIn() {
+        try (RawClient other = connect("carol")) {
+            answer(ISSUER, "APP", "");
+            other.expect("PONG\r\n");
+        }
     }
 
     /** Else a user could have the service sign tokens that the server never asked for. */

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,15 +27,11 @@ class KeptAccountsTest {
     private boolean isRefused;
 
     private KeptAccounts registry() {
-        return new KeptAccounts(Disk.system(), new ResolverOptions(folder.resolve("jwt"), true, false), () -> {
+        return new KeptAccounts(Disk.system(), new ResolverOptions(folder.resolve("jwt"), true, false), Map::of, () -> {
             if (isRefused) {
                 throw new IllegalArgumentException("cannot work with that");
             }
         });
-    }
-
-    private static String deletionOf(String account) {
-        return Tokens.sign(OPERATOR, OPERATOR.publicKey(), "generic", "", "'accounts':['" + account + "']");
     }
 
     @Test
@@ -50,8 +47,7 @@ class KeptAccountsTest {
                 .hasMessage("cannot work with that");
         assertThatThrownBy(() -> registry.update(null, Tokens.account(OPERATOR, OTHER, "", "")))
                 .hasMessage("cannot work with that");
-        assertThatThrownBy(() -> registry.delete(deletionOf(ACCOUNT.publicKey()), List.of(OPERATOR.publicKey())))
-                .hasMessage("cannot work with that");
+        assertThatThrownBy(() -> registry.delete(List.of(ACCOUNT.publicKey()))).hasMessage("cannot work with that");
 
         // then
         assertThat(registry.all()).containsOnlyKeys(ACCOUNT.publicKey()).containsValue(first);
@@ -63,8 +59,8 @@ class KeptAccountsTest {
         KeptAccounts registry = registry();
         registry.update(null, Tokens.account(OPERATOR, ACCOUNT, "", ""));
 
-        assertThat(registry.delete(deletionOf("../other"), List.of(OPERATOR.publicKey())))
-                .isZero();
+        registry.delete(List.of("../other"));
+
         assertThat(other).exists();
     }
 }

@@ -20,10 +20,13 @@ import org.jspecify.annotations.Nullable;
 /** A server that has connected to this one. It signs in as a client does, and gets the account of its user. */
 final class AcceptedLeafNode extends LeafNode {
     private final String nonce;
+    private final ConnectionType type;
     private boolean hasConnected;
+    private @Nullable LeafLogin login;
 
-    AcceptedLeafNode(PeerConnection connection, LeafNodes nodes) {
+    AcceptedLeafNode(PeerConnection connection, LeafNodes nodes, ConnectionType type) {
         super(connection, nodes);
+        this.type = type;
         this.nonce = nodes.newNonce();
     }
 
@@ -91,7 +94,7 @@ final class AcceptedLeafNode extends LeafNode {
                 said.text("jwt"),
                 null,
                 nonce,
-                ConnectionType.LEAFNODE,
+                type,
                 tls == null ? List.of() : tls.peerCertificates(),
                 new ClientDetails(
                         connection().id(),
@@ -158,6 +161,23 @@ final class AcceptedLeafNode extends LeafNode {
                 said.is("is_hub"),
                 nodes().options().isolates() || said.is("isolate"),
                 new LeafRules(wanted, allowed.publish(), account.isSystem())));
+        login = new LeafLogin(connection(), nodes(), user);
+        checkLogin();
         connection().resumeDecoding();
+    }
+
+    /** Ends the connection unless its user may still be in. */
+    void checkLogin() {
+        if (login != null && !isClosing()) {
+            login.check();
+        }
+    }
+
+    @Override
+    public void ended(CloseReason reason) {
+        if (login != null) {
+            login.end();
+        }
+        super.ended(reason);
     }
 }

@@ -8,10 +8,12 @@ import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerHost;
 import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerSocket;
+import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.config.LeafNodeOptions;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.protocol.CloseReason;
+import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.transport.SocketDialer;
 import dev.natsbroker.broker.transport.TlsSetup;
@@ -82,7 +84,20 @@ public final class LeafNodes {
         tls = changed;
     }
 
+    /** Accounts may have changed: ends the connections whose users were revoked. */
+    void checkLogins() {
+        for (LeafNode node : open) {
+            if (node instanceof AcceptedLeafNode accepted) {
+                accepted.connection().loop().run(accepted::checkLogin);
+            }
+        }
+    }
+
     // ---- what connections ask ----
+
+    BrokerClock clock() {
+        return host.clock();
+    }
 
     ServerLog log() {
         return host.log();
@@ -181,22 +196,25 @@ public final class LeafNodes {
 
     /** The connection of a leaf node that has connected by WebSocket; on its loop. */
     public PeerConnection accept(InetSocketAddress address, LoopContext loop) {
-        return connection(address, loop, null);
+        return connection(address, loop, null, ConnectionType.LEAFNODE_WS);
     }
 
-    private PeerConnection connection(InetSocketAddress address, LoopContext loop, @Nullable LeafRemote remote) {
+    private PeerConnection connection(
+            InetSocketAddress address, LoopContext loop, @Nullable LeafRemote remote, ConnectionType type) {
         return new PeerConnection(
                 host,
                 "Leafnode",
                 settings.limits(),
                 loop,
                 address,
-                made -> remote == null ? new AcceptedLeafNode(made, this) : new SolicitedLeafNode(made, this, remote));
+                made -> remote == null
+                        ? new AcceptedLeafNode(made, this, type)
+                        : new SolicitedLeafNode(made, this, remote));
     }
 
     /** A socket is open, to {@code remote} unless it is null; on its loop. */
     void opened(PeerSocket socket, @Nullable LeafRemote remote) {
-        PeerConnection connection = connection(socket.address(), socket.loop(), remote);
+        PeerConnection connection = connection(socket.address(), socket.loop(), remote, ConnectionType.LEAFNODE);
         if (remote == null) {
             socket.acceptWithInfo(connection, tls);
         } else {

@@ -113,6 +113,7 @@ public final class LeafService implements AutoCloseable {
         remotes.forEach(remote -> ofRemotes.put(remote, tlsOf(remote.options(), host)));
         return () -> {
             nodes.use(ofPort);
+            nodes.checkLogins();
             ofRemotes.forEach(LeafRemote::use);
         };
     }

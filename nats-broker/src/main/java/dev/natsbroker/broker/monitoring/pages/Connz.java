@@ -32,7 +32,10 @@ record Connz(
             @JsonUnwrapped @Nullable User user,
             @OmitEmpty List<String> subscriptionsList,
             @OmitEmpty List<SubscriptionDetail> subscriptionsListDetail,
+            @OmitEmpty @Nullable String jwt,
+            @OmitEmpty @Nullable String issuerKey,
             @OmitEmpty @Nullable String nameTag,
+            @OmitEmpty List<String> tags,
             @OmitEmpty @Nullable ProxyKey proxy) {}
 
     /** Where it comes from. */

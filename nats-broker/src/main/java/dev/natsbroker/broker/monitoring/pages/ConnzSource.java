@@ -6,6 +6,7 @@ import dev.natsbroker.broker.connection.ClientSnapshot;
 import dev.natsbroker.broker.connection.ClientSnapshot.SubscriptionSnapshot;
 import dev.natsbroker.broker.connection.ClosedClient;
 import dev.natsbroker.broker.link.TlsInfo;
+import dev.natsbroker.broker.message.SignedUser;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.Paging;
 import dev.natsbroker.broker.monitoring.Query;
@@ -116,6 +117,7 @@ public final class ConnzSource {
     private static Connz.Connection connection(ConnzRow row, ConnzOptions options, Instant now) {
         ClientSnapshot client = row.client();
         List<SubscriptionSnapshot> subscriptions = client.subscriptionList();
+        SignedUser signed = options.auth() ? client.signed() : null;
         return new Connz.Connection(
                 origin(row.traffic()),
                 life(row, now),
@@ -133,13 +135,16 @@ public final class ConnzSource {
                                 .map(SubscriptionDetail::ofConnection)
                                 .toList()
                         : List.of(),
+                signed == null ? null : signed.jwt(),
+                signed == null ? null : signed.issuerKey(),
                 options.auth() ? nameTag(row) : null,
+                signed == null ? List.of() : signed.tags(),
                 client.proxy() == null ? null : new ProxyKey(client.proxy()));
     }
 
     /** The name of the account; nats-server leaves the default account's out once the connection is closed. */
     private static @Nullable String nameTag(ConnzRow row) {
-        String account = row.client().account();
+        String account = row.client().origin().accountName();
         return row.stop() != null && account.equals(Account.DEFAULT_NAME) ? null : account;
     }
 

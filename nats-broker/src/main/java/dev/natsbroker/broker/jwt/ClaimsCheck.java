@@ -1,0 +1,72 @@
+package dev.natsbroker.broker.jwt;
+
+import dev.natsbroker.broker.auth.NKey;
+import dev.natsbroker.broker.config.BrokerOptions;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks requests that change accounts, for all kinds of resolvers. Immutable.
+ *
+ * @param trusted the keys of trusted operators
+ * @param options those in force
+ */
+public record ClaimsCheck(List<String> trusted, BrokerOptions options) {
+    /**
+     * Checks the new token of an account. Anybody may have signed that of an unknown account, as with nats-server: nobody can log in to it.
+     *
+     * @param account the account that it has to be about; null for any
+     * @throws IllegalArgumentException if it is not valid, or would lock the users of an account out
+     */
+    public void requireUpdate(@Nullable String account, String text) {
+        Token token = Token.readAccount(account, text);
+        AccountRules.requireKept(token, new VerifiedTokens());
+        if (options.accounts().containsKey(token.subject()) && !trusted.contains(token.issuer())) {
+            throw new IllegalArgumentException("the server does not trust the issuer " + token.issuer()
+                    + ": sign the account with a signing key of the operator in the server's configuration");
+        }
+    }
+
+    /**
+     * The accounts that a request for deletion names.
+     *
+     * @throws IllegalArgumentException if any of them may not be deleted by this request
+     */
+    public List<String> accountsToDelete(String text) {
+        Token request;
+        try {
+            request = Token.read(text, Token.Kind.GENERIC);
+        } catch (InvalidTokenException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+        require(request.subject().equals(request.issuer()), "not self signed");
+        require(trusted.contains(request.issuer()), "not trusted");
+        require(request.nats().path("accounts").isArray(), "malformed request");
+        List<String> accounts = TokenPermissions.texts(request.nats().path("accounts"));
+        accounts.forEach(this::requireDeletable);
+        return accounts;
+    }
+
+    private void requireDeletable(String account) {
+        require(NKey.isPublicKey(NKey.Type.ACCOUNT, account), "malformed request");
+        require(!account.equals(options.systemAccount()), "not allowed to delete system account");
+        require(
+                !options.authorization().operator().accounts().containsKey(account),
+                "resolver_preload would bring " + account + " back: remove it there and reload first");
+    }
+
+    /** Whom a request for deletion names as its sender; empty if it cannot be read. */
+    public static String senderOf(String text) {
+        try {
+            return Token.read(text, Token.Kind.GENERIC).subject();
+        } catch (InvalidTokenException e) {
+            return "";
+        }
+    }
+
+    private static void require(boolean holds, String problem) {
+        if (!holds) {
+            throw new IllegalArgumentException(problem);
+        }
+    }
+}
