@@ -56,7 +56,7 @@ final class WebSocketClient implements AutoCloseable {
         return send(port, upgrade(port, headers));
     }
 
-    private static String upgrade(int port, String... headers) {
+    static String upgrade(int port, String... headers) {
         StringBuilder request = new StringBuilder("GET / HTTP/1.1\r\nHost: 127.0.0.1:" + port + "\r\n")
                 .append("Upgrade: websocket\r\nConnection: keep-alive, Upgrade\r\nSec-WebSocket-Version: 13\r\n")
                 .append("Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n");
