@@ -411,10 +411,11 @@ public final class Routes {
 
     /** Other settings hold from now on, and {@code configured} are the servers that the configuration names. Any thread. */
     void apply(RouteSettings changed, List<RouteRequest> configured) {
+        // Before the reload returns: the next connection must meet the new certificate and credentials.
+        RouteSettings before = settings;
+        settings = changed;
+        info.updateAndGet(said -> said.withChangesOf(before.info(), changed.info()));
         owner.run(() -> {
-            RouteSettings before = settings;
-            settings = changed;
-            info.updateAndGet(said -> said.withChangesOf(before.info(), changed.info()));
             List<RouteDialer> gone = dialers.stream()
                     .filter(dialer -> dialer.request().isConfigured() && !configured.contains(dialer.request()))
                     .toList();
