@@ -6,6 +6,7 @@ import dev.natsbroker.broker.config.MonitorOptions;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.transport.BindFailedException;
+import dev.natsbroker.broker.transport.OpenSockets;
 import dev.natsbroker.broker.transport.TlsSetup;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -36,11 +37,14 @@ public final class MonitoringServer implements AutoCloseable {
     private final MonitoringHandler handler;
     private final LoopResources loops;
     private final DisposableServer server;
+    private final OpenSockets connections;
 
-    private MonitoringServer(MonitoringHandler handler, LoopResources loops, DisposableServer server) {
+    private MonitoringServer(
+            MonitoringHandler handler, LoopResources loops, DisposableServer server, OpenSockets connections) {
         this.handler = handler;
         this.loops = loops;
         this.server = server;
+        this.connections = connections;
     }
 
     /**
@@ -60,13 +64,16 @@ public final class MonitoringServer implements AutoCloseable {
         }
         int port = Math.max(0, secure ? monitor.httpsPort() : monitor.httpPort());
         MonitoringHandler handler = new MonitoringHandler(view, log, pages);
-        HttpServer http = http(options.monitorHost(), port).handle(handler::handle);
+        OpenSockets connections = new OpenSockets();
+        HttpServer http = http(options.monitorHost(), port)
+                .doOnChannelInit(connections.tracker())
+                .handle(handler::handle);
         HttpServer secured = secure ? secured(http, options.tls()) : http;
         LoopResources loops = LoopResources.create("nats-monitor", 1, true);
         boolean preferNative = options.engine().transport() != EngineOptions.Transport.NIO;
         try {
             DisposableServer bound = secured.runOn(loops, preferNative).bindNow(BIND_TIMEOUT);
-            MonitoringServer server = new MonitoringServer(handler, loops, bound);
+            MonitoringServer server = new MonitoringServer(handler, loops, bound, connections);
             log.info("Starting " + (secure ? "https" : "http") + " monitor on "
                     + hostAndPort(options.monitorHost(), server.address().getPort()));
             return server;
@@ -124,6 +131,7 @@ public final class MonitoringServer implements AutoCloseable {
     @Override
     public void close() {
         server.disposeNow(CLOSE_TIMEOUT);
+        connections.closeAll();
         stop(loops);
     }
 

@@ -31,6 +31,7 @@ public final class EventLoops implements AutoCloseable {
     private final Map<EventLoop, LoopContext> byLoop = new IdentityHashMap<>();
     private final Map<EventLoop, LoopReadBuffer> readBuffers = new IdentityHashMap<>();
     private final boolean sharesReadBuffers;
+    private final OpenSockets sockets = new OpenSockets();
 
     /**
      * Starts {@code count} loops.
@@ -104,6 +105,10 @@ public final class EventLoops implements AutoCloseable {
         return resources;
     }
 
+    OpenSockets sockets() {
+        return sockets;
+    }
+
     boolean preferNative() {
         return preferNative;
     }
@@ -137,6 +142,7 @@ public final class EventLoops implements AutoCloseable {
     /** Stops the loops and waits for their threads. */
     @Override
     public void close() {
+        sockets.closeAll();
         contexts.forEach(context -> context.execute(context.timers()::close));
         resources.disposeLater(Duration.ZERO, CLOSE_TIMEOUT).block(CLOSE_TIMEOUT.plusSeconds(1));
         contexts.forEach(LoopContext::discard);

@@ -37,6 +37,7 @@ public final class SocketDialer {
             return; // the broker stops, and some loops have ended already
         }
         TcpClient.create(ConnectionProvider.newConnection())
+                .doOnChannelInit(loops.sockets().tracker())
                 .runOn(loops.resources(), loops.preferNative())
                 .host(host)
                 .port(port)

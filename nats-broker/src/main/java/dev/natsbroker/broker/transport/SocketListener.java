@@ -58,6 +58,7 @@ public final class SocketListener implements AutoCloseable {
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
+                .doOnChannelInit(loops.sockets().tracker())
                 .doOnConnection(accepted -> accept(accepted, loops, acceptor))
                 .handle((in, out) -> Mono.never());
         return new SocketListener(server.bindNow(BIND_TIMEOUT));

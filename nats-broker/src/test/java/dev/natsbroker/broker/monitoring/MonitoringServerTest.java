@@ -13,12 +13,16 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.Slf4jLog;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -52,6 +56,22 @@ class MonitoringServerTest {
             assertThat(threadsNamed("nats-monitor")).isEqualTo(before + 1);
         }
         awaitThreads("nats-monitor", before);
+    }
+
+    /** Repeated, because it matters where in its turn the thread is when it is stopped. */
+    @RepeatedTest(20)
+    void shouldCloseIdleConnectionsWhenItStops() throws IOException {
+        try (Socket browser = new Socket()) {
+            try (MonitoredBroker broker = MonitoredBroker.start()) {
+                browser.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), broker.monitorPort()));
+                browser.setSoTimeout(10_000);
+                browser.getOutputStream()
+                        .write("GET /healthz HTTP/1.1\r\nHost: test\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                assertThat(browser.getInputStream().read()).isEqualTo('H');
+            }
+
+            assertThat(browser.getInputStream().readAllBytes()).asString().contains("200 OK");
+        }
     }
 
     /** Waits until that many are left: a thread that has said it is done is alive for a moment more. */
