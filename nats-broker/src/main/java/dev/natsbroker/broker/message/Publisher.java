@@ -1,5 +1,8 @@
 package dev.natsbroker.broker.message;
 
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The way from a part of the server to the subscribers of one account: replies, deliveries, advisories. Owned by the thread that
  * it was made for, which flushes what was published at the end of its batch of work.
@@ -13,6 +16,14 @@ public interface Publisher {
 
     /** Whether a member of queue group {@code queue} listens to {@code subject}. */
     boolean hasInterest(byte[] subject, byte[] queue);
+
+    /**
+     * Tells from now on whether the requester in another account still listens, for whom {@code reply} stands in this one. Null if it stands for
+     * nobody on this server. The result is owned by the same thread.
+     */
+    default @Nullable BooleanSupplier interestBehind(byte[] reply) {
+        return null;
+    }
 
     /** The pause that slow receivers asked for since the last call, 0 if none. */
     long takeStallNanos();

@@ -4,7 +4,9 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Publishes to the subscribers of an account by a router. Owned by the router's thread. */
 public final class RoutedPublisher implements Publisher {
@@ -32,6 +34,11 @@ public final class RoutedPublisher implements Publisher {
     @Override
     public boolean hasInterest(byte[] subject, byte[] queue) {
         return Router.hasInterest(subject, queue, routes);
+    }
+
+    @Override
+    public @Nullable BooleanSupplier interestBehind(byte[] reply) {
+        return RequesterInterest.behind(reply, routes, router);
     }
 
     @Override

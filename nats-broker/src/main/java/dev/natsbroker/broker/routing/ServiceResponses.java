@@ -78,14 +78,14 @@ public final class ServiceResponses implements AccountBridge {
         }
     }
 
-    /** The number of the request that {@code response} answers; negative if it names none. */
-    private long numberOf(Message response) {
-        if (response.subjectLength() != SUBJECT_LENGTH) {
+    /** The number of the request that a response to this subject answers; negative if it names none. */
+    private long numberOf(byte[] subject, int offset, int length) {
+        if (length != SUBJECT_LENGTH) {
             return OpenRequests.NONE;
         }
         long number = 0;
         for (int i = start.length; i < SUBJECT_LENGTH; i++) {
-            int digit = VALUES[response.subjectBuffer()[response.subjectOffset() + i] & 0xff];
+            int digit = VALUES[subject[offset + i] & 0xff];
             if (digit < 0) {
                 return OpenRequests.NONE;
             }
@@ -147,6 +147,22 @@ public final class ServiceResponses implements AccountBridge {
         }
     }
 
+    /** Who waits for responses to {@code reply}; null if no such request is open. */
+    @Nullable
+    RequesterInterest requesterOf(byte[] reply, Router router) {
+        long number = numberOf(reply, 0, reply.length);
+        OpenRequest request = number < 0 ? null : open.take(number);
+        if (request == null) {
+            return null;
+        }
+        try {
+            return new RequesterInterest(
+                    Arrays.copyOf(request.reply, request.replyLength), router.cacheOf(request.requester));
+        } finally {
+            open.release(number, request, false);
+        }
+    }
+
     /** Nobody has taken the request. */
     void forget(long number) {
         open.remove(number);
@@ -154,7 +170,7 @@ public final class ServiceResponses implements AccountBridge {
 
     @Override
     public int cross(Message response, MessageSource source, Router router, @Nullable Trace trace) {
-        long number = numberOf(response);
+        long number = numberOf(response.subjectBuffer(), response.subjectOffset(), response.subjectLength());
         OpenRequest request = number < 0 || !router.crossings().mayBegin() ? null : open.take(number);
         if (request == null) {
             return 0;

@@ -86,6 +86,45 @@ class JetStreamImportsTest extends JetStreamConformance {
         }
     }
 
+    @Test
+    void shouldSayThatInterestHasExpiredInPlaceOfADelivery() {
+        // given
+        createConsumer();
+        int responses = js.listen("_R_.>");
+        try (JetStreamWire guest = guest()) {
+            pullAndLeave(guest);
+
+            // when
+            js.publish("C76.a", "x");
+
+            // then
+            assertThat(js.next(responses).headers())
+                    .contains("NATS/1.0 408 Interest Expired", "Nats-Pending-Messages: 3", "Nats-Pending-Bytes: 0");
+            js.unlisten(responses);
+            assertThat(guest.ask("next", "1").reply()).startsWith("$JS.ACK.C76.C.1.1.1.");
+        }
+    }
+
+    @Test
+    void shouldNotCountRequestsOfClientsThatHaveGoneFromAnotherAccount() {
+        createConsumer();
+        int responses = js.listen("_R_.>");
+        try (JetStreamWire guest = guest()) {
+            pullAndLeave(guest);
+
+            assertThat(waiting()).isZero();
+            js.expectNothing(responses);
+            js.unlisten(responses);
+        }
+    }
+
+    private void pullAndLeave(JetStreamWire guest) {
+        int gone = guest.request("next", "{\"batch\":3,\"expires\":60000000000}");
+        Await.until("it waits", () -> waiting() == 1);
+        guest.unlisten(gone);
+        guest.expectNothing(guest.listen("unused")); // the server has read UNSUB now
+    }
+
     private int waiting() {
         return js.info("C76", "C").path("num_waiting").asInt();
     }

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** What a client asked for by MSG.NEXT, and what is left of it. Times are of the monotonic clock. Owned by the lane. */
@@ -16,6 +17,10 @@ final class PullRequest {
     long delivered;
     /** The pin that its client holds, empty if none. */
     String pin;
+
+    /** Whether its client listens, if that is in another account: at the reply subject itself the server always does. */
+    @Nullable
+    BooleanSupplier importer;
 
     @Nullable
     PullRequest next;
@@ -35,6 +40,10 @@ final class PullRequest {
 
     boolean isExpired(long nowNanos) {
         return asked.expiresNanos != 0 && expiresNanos - nowNanos <= 0;
+    }
+
+    boolean hasImporterLeft() {
+        return importer != null && !importer.getAsBoolean();
     }
 
     boolean hasHeartbeat() {

@@ -78,6 +78,7 @@ final class PullRequests {
     }
 
     private boolean add(PullRequest request, long nowNanos) {
+        request.importer = context.host.publisher().interestBehind(request.reply);
         if (context.config().priorityPolicy() == PriorityPolicy.PRIORITIZED) {
             ring.addByPriority(request);
         } else {
@@ -156,6 +157,8 @@ final class PullRequests {
         while (request != null) {
             if (request.isExpired(nowNanos)) {
                 end(request, "408 Request Timeout");
+            } else if (request.hasImporterLeft()) {
+                end(request, "408 Interest Expired");
             } else {
                 PriorityGroup.Verdict verdict = group.verdict(request, available);
                 if (verdict == PriorityGroup.Verdict.WRONG_PIN) {
@@ -241,7 +244,8 @@ final class PullRequests {
             } else if (request.asked.noWait && isOver(request, drained, nowNanos)) {
                 ring.remove(request);
                 statuses.send(request.reply, "404 No Messages");
-            } else if (!context.host.publisher().hasInterest(request.reply, 0, request.reply.length)) {
+            } else if (request.hasImporterLeft()
+                    || !context.host.publisher().hasInterest(request.reply, 0, request.reply.length)) {
                 ring.remove(request);
             } else {
                 asked += request.messagesLeft;
