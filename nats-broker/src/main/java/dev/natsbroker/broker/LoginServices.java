@@ -4,6 +4,7 @@ import dev.natsbroker.broker.auth.CurveKey;
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.OperatorOptions;
+import dev.natsbroker.broker.config.ResolverLimits;
 import dev.natsbroker.broker.config.ResolverOptions;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.disk.Disk;
@@ -74,10 +75,17 @@ record LoginServices(
         if (url != null) {
             return AccountFinder.atUrl(url, resolverClient(operator, clock), patience(given), log);
         }
+        ResolverLimits limits = operator.resolverLimits();
+        Duration timeout = limits.timeout().isZero() ? patience(given) : limits.timeout();
         if (operator.asksServers()) {
-            return AccountFinder.amongServers(requests, log);
+            return AccountFinder.asCache(requests, timeout, limits, clock, log);
         }
-        return operator.isEnabled() && operator.resolver() == null ? AccountFinder.inMemory(log) : null;
+        if (!operator.isEnabled()) {
+            return null;
+        }
+        return operator.resolver() == null
+                ? AccountFinder.inMemory(log)
+                : AccountFinder.amongServers(requests, timeout, log);
     }
 
     /** @throws IllegalArgumentException if the files of {@code resolver_tls} cannot be used */
@@ -94,13 +102,20 @@ record LoginServices(
     @Nullable
     AccountRegistry registry(Supplier<OperatorOptions> inForce, Disk disk, Runnable renew) {
         OperatorOptions operator = inForce.get();
-        if (finder != null) {
-            return new FoundAccounts(finder, operator.asksServers());
-        }
         ResolverOptions resolver = operator.resolver();
-        return resolver == null
-                ? null
-                : new KeptAccounts(disk, resolver, () -> inForce.get().accounts(), renew);
+        if (resolver == null || operator.accountUrl() != null || operator.asksServers()) {
+            return finder == null ? null : new FoundAccounts(finder, operator.asksServers());
+        }
+        KeptAccounts kept = new KeptAccounts(
+                disk,
+                resolver,
+                operator.resolverLimits().accounts(),
+                () -> inForce.get().accounts(),
+                renew);
+        if (finder != null) {
+            finder.keepIn(kept);
+        }
+        return kept;
     }
 
     /** How long others may take to decide: a little less than the clients' time, so that they learn that they were turned away. */

@@ -3,6 +3,7 @@ package dev.natsbroker.broker;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.jwt.ServiceRequests;
+import dev.natsbroker.broker.jwt.Surveys;
 import dev.natsbroker.broker.lane.LaneFailures;
 import dev.natsbroker.broker.lane.LaneIntake;
 import dev.natsbroker.broker.lane.LaneReceiver;
@@ -11,6 +12,7 @@ import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.runtime.Timers;
+import dev.natsbroker.broker.subject.Matches;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -18,6 +20,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * The way to services that clients offer to the server: requests leave on the control lane, and answers come back there. Until the broker has
  * started, and in accounts that do not exist, nobody answers.
  */
-final class ServerRequests implements ServiceRequests {
+final class ServerRequests implements ServiceRequests, Surveys {
     private static final byte[] NO_ANSWER = {};
     private static final String INBOXES = "$SYS._INBOX.";
     private static final byte[] SID = {'l'};
@@ -52,20 +55,43 @@ final class ServerRequests implements ServiceRequests {
 
     @Override
     public CompletionStage<byte[]> ask(String account, String subject, byte[] headers, byte[] request) {
+        return send(account, subject, headers, request, new Question(null, answer -> true));
+    }
+
+    @Override
+    public CompletionStage<byte[]> askAll(
+            String account, String subject, Duration patience, Predicate<byte[]> isUseful) {
+        return send(account, subject, new byte[0], new byte[0], new Question(patience, isUseful));
+    }
+
+    private CompletionStage<byte[]> send(
+            String account, String subject, byte[] headers, byte[] request, Question question) {
         Desk open = desk;
-        CompletableFuture<byte[]> answer = new CompletableFuture<>();
         if (open == null) {
-            answer.complete(NO_ANSWER);
+            question.answer.complete(NO_ANSWER);
         } else {
-            open.control.lane().execute(() -> open.send(account, subject, headers, request, answer));
+            open.control.lane().execute(() -> open.send(account, subject, headers, request, question));
         }
-        return answer;
+        return question.answer;
+    }
+
+    /** What somebody waits for. Owned by the control lane. */
+    private static final class Question {
+        final CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        final @Nullable Duration patience;
+        final Predicate<byte[]> isUseful;
+        Timers.@Nullable Timer timeout;
+        int answersToCome = Integer.MAX_VALUE;
+
+        /** @param patience null for that of the desk */
+        Question(@Nullable Duration patience, Predicate<byte[]> isUseful) {
+            this.patience = patience;
+            this.isUseful = isUseful;
+        }
     }
 
     /** What is asked and not answered yet. Owned by the control lane. */
     private static final class Desk implements LaneReceiver {
-        private record Question(CompletableFuture<byte[]> answer, Timers.Timer timeout) {}
-
         /** An account in which something was asked, where the desk listens for answers. */
         private record Branch(Publisher publisher, Subscription inboxes) {}
 
@@ -86,11 +112,10 @@ final class ServerRequests implements ServiceRequests {
             this.patienceNanos = patienceNanos;
         }
 
-        void send(
-                String accountName, String subject, byte[] headers, byte[] request, CompletableFuture<byte[]> answer) {
+        void send(String accountName, String subject, byte[] headers, byte[] request, Question question) {
             Account account = accounts.find(accountName);
             if (account == null) {
-                answer.complete(NO_ANSWER);
+                question.answer.complete(NO_ANSWER);
                 return;
             }
             Branch branch = branches.get(account);
@@ -99,17 +124,27 @@ final class ServerRequests implements ServiceRequests {
             }
             String inbox = INBOXES + Long.toHexString(random.nextLong()) + Long.toHexString(random.nextLong());
             byte[] reply = inbox.getBytes(StandardCharsets.US_ASCII);
-            outbound.to(subject.getBytes(StandardCharsets.UTF_8))
-                    .reply(reply, 0, reply.length)
-                    .body(headers, request);
-            Timers.Timer timeout = control.lane().timers().after(patienceNanos, () -> {
-                open.remove(inbox);
-                answer.complete(NO_ANSWER);
-            });
-            open.put(inbox, new Question(answer, timeout));
-            if (branch.publisher().publish(outbound) == 0) {
+            byte[] target = subject.getBytes(StandardCharsets.UTF_8);
+            outbound.to(target).reply(reply, 0, reply.length).body(headers, request);
+            long nanos = question.patience == null ? patienceNanos : question.patience.toNanos();
+            question.timeout = control.lane().timers().after(nanos, () -> answer(inbox, NO_ANSWER));
+            open.put(inbox, question);
+            int receivers = branch.publisher().publish(outbound);
+            if (receivers == 0) {
                 answer(inbox, NO_ANSWER);
+            } else if (areAllHere(account.interest().match(target, 0, target.length))) {
+                question.answersToCome = receivers;
             }
+        }
+
+        /** Behind another server or account any number may listen, so their answers cannot be counted. */
+        private static boolean areAllHere(Matches<Subscription> listeners) {
+            for (int i = 0; i < listeners.plainCount(); i++) {
+                if (!listeners.plain(i).sink().isReceiver()) {
+                    return false;
+                }
+            }
+            return listeners.groupCount() == 0;
         }
 
         private Branch listen(Account account) {
@@ -130,14 +165,23 @@ final class ServerRequests implements ServiceRequests {
                     message.subjectLength(),
                     StandardCharsets.US_ASCII);
             int payload = message.bodyOffset() + message.headersLength();
-            answer(inbox, Arrays.copyOfRange(message.buffer(), payload, message.bodyOffset() + message.bodyLength()));
+            byte[] body = Arrays.copyOfRange(message.buffer(), payload, message.bodyOffset() + message.bodyLength());
+            Question question = open.get(inbox);
+            if (question == null) {
+                return; // it came too late, or twice
+            }
+            if (question.isUseful.test(body)) {
+                answer(inbox, body);
+            } else if (--question.answersToCome == 0) {
+                answer(inbox, NO_ANSWER);
+            }
         }
 
         private void answer(String inbox, byte[] answer) {
             Question question = open.remove(inbox);
-            if (question != null) { // else it came too late, or twice
-                control.lane().timers().cancel(question.timeout());
-                question.answer().complete(answer);
+            if (question != null) {
+                control.lane().timers().cancel(question.timeout);
+                question.answer.complete(answer);
             }
         }
     }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param defaultSentinel the token of the user that a client without one logs in as; null for none
  * @param resolverTls the TLS of requests to {@code accountUrl}; null for the defaults of the JVM
  * @param pinnedAccounts the public keys of the only accounts that users may log in to, beside the system account; empty for all
+ * @param resolverLimits the bounds of {@code resolver}, or of the cache if {@code asksServers}
  * @see <a href="https://docs.nats.io/running-a-nats-service/configuration/securing_nats/jwt">Decentralized JWT authentication</a>
  */
 public record OperatorOptions(
@@ -30,7 +31,8 @@ public record OperatorOptions(
         boolean asksServers,
         @Nullable String defaultSentinel,
         @Nullable TlsOptions resolverTls,
-        Set<String> pinnedAccounts) {
+        Set<String> pinnedAccounts,
+        ResolverLimits resolverLimits) {
     /** No operator mode. */
     public static final OperatorOptions NONE =
             new OperatorOptions(List.of(), List.of(), Map.of(), null, null, false, null);
@@ -41,6 +43,30 @@ public record OperatorOptions(
         trustedKeys = List.copyOf(trustedKeys);
         accounts = Map.copyOf(new LinkedHashMap<>(accounts));
         pinnedAccounts = Set.copyOf(pinnedAccounts);
+    }
+
+    /** The resolver has its default limits. */
+    public OperatorOptions(
+            List<String> operators,
+            List<String> trustedKeys,
+            Map<String, String> accounts,
+            @Nullable ResolverOptions resolver,
+            @Nullable URI accountUrl,
+            boolean asksServers,
+            @Nullable String defaultSentinel,
+            @Nullable TlsOptions resolverTls,
+            Set<String> pinnedAccounts) {
+        this(
+                operators,
+                trustedKeys,
+                accounts,
+                resolver,
+                accountUrl,
+                asksServers,
+                defaultSentinel,
+                resolverTls,
+                pinnedAccounts,
+                ResolverLimits.DEFAULTS);
     }
 
     /** All accounts are welcome, and the resolver has no TLS of its own. */

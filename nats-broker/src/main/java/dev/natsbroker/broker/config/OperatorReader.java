@@ -36,6 +36,7 @@ final class OperatorReader {
     private final Map<String, String> accounts = new LinkedHashMap<>();
     private @Nullable ResolverOptions resolver;
     private @Nullable URI accountUrl;
+    private ResolverLimits resolverLimits = ResolverLimits.DEFAULTS;
     private boolean asksServers;
     private @Nullable String defaultSentinel;
     private @Nullable TlsOptions resolverTls;
@@ -78,7 +79,8 @@ final class OperatorReader {
                 asksServers,
                 defaultSentinel,
                 resolverTls,
-                pinnedAccounts);
+                pinnedAccounts,
+                resolverLimits);
     }
 
     private void pin(ConfigValue value) {
@@ -160,6 +162,9 @@ final class OperatorReader {
         boolean allowDelete = false;
         boolean hardDelete = false;
         Duration interval = Duration.ZERO;
+        long limit = 0;
+        Duration ttl = Duration.ZERO;
+        Duration timeout = Duration.ZERO;
         for (Map.Entry<String, ConfigValue> field : block.entrySet()) {
             ConfigValue given = field.getValue();
             switch (field.getKey().toLowerCase(Locale.ROOT)) {
@@ -168,10 +173,13 @@ final class OperatorReader {
                 case "allow_delete" -> allowDelete = given.bool();
                 case "hard_delete" -> hardDelete = given.bool();
                 case "interval" -> interval = ConfigScalars.duration("interval", given, problems);
-                case "limit", "timeout", "ttl" -> {} // of files that other servers share
+                case "limit" -> limit = Math.max(0, given.integer());
+                case "ttl" -> ttl = durationOrZero("ttl", given);
+                case "timeout" -> timeout = durationOrZero("timeout", given);
                 default -> problems.unknownField(field.getKey(), given);
             }
         }
+        resolverLimits = new ResolverLimits(limit, ttl, timeout);
         if (type.equals("CACHE")) {
             asksServers = true;
             return null;
@@ -184,6 +192,11 @@ final class OperatorReader {
                 allowDelete,
                 hardDelete,
                 ConfigScalars.orDefault(interval, ResolverOptions.DEFAULT_INTERVAL));
+    }
+
+    private Duration durationOrZero(String key, ConfigValue value) {
+        Duration given = ConfigScalars.duration(key, value, problems);
+        return given.isNegative() ? Duration.ZERO : given;
     }
 
     private void preload(ConfigValue block) {

@@ -76,6 +76,9 @@ final class OptionsComparison {
                 "AccountResolver",
                 options -> text(options.authorization().operator().resolver()));
         fixed(
+                "AccountResolverLimits",
+                options -> text(options.authorization().operator().resolverLimits()));
+        fixed(
                 "AccountURLResolver",
                 options -> text(options.authorization().operator().accountUrl()));
         fixed(

@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.auth.Authenticator;
 import dev.natsbroker.broker.auth.NKey;
+import dev.natsbroker.broker.config.ResolverLimits;
+import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -33,13 +35,16 @@ public final class AccountFinder {
     private record Renewal(Executor worker, Runnable renew, Supplier<Authenticator> inForce) {}
 
     private final AccountSource source;
+    private final @Nullable AccountCache cache;
     private final ServerLog log;
     private final Map<String, String> found = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<TokenAuthenticator>> searches = new ConcurrentHashMap<>();
     private volatile boolean isOpen;
     private volatile @Nullable Renewal renewal;
+    private volatile @Nullable KeptAccounts folder;
 
-    private AccountFinder(AccountSource source, ServerLog log) {
+    private AccountFinder(AccountSource source, @Nullable AccountCache cache, ServerLog log) {
+        this.cache = cache;
         this.source = source;
         this.log = log;
     }
@@ -52,17 +57,28 @@ public final class AccountFinder {
      * @param patience how long it may take for one
      */
     public static AccountFinder atUrl(URI url, HttpClient.Builder http, Duration patience, ServerLog log) {
-        return new AccountFinder(new AccountUrl(url, http, patience), log);
+        return new AccountFinder(new AccountUrl(url, http, patience), null, log);
     }
 
     /** Asks nobody: it only keeps the newer tokens of preloaded accounts, until a reload. */
     public static AccountFinder inMemory(ServerLog log) {
-        return new AccountFinder(new NoAccountSource(), log);
+        return new AccountFinder(new NoAccountSource(), null, log);
     }
 
     /** Asks other servers. */
-    public static AccountFinder amongServers(ServiceRequests requests, ServerLog log) {
-        return new AccountFinder(new ServerLookup(requests), log);
+    public static AccountFinder amongServers(Surveys surveys, Duration patience, ServerLog log) {
+        return new AccountFinder(new ServerLookup(surveys, patience), null, log);
+    }
+
+    /** Asks other servers, and again for accounts that are beyond the limits. */
+    public static AccountFinder asCache(
+            Surveys surveys, Duration patience, ResolverLimits limits, BrokerClock clock, ServerLog log) {
+        return new AccountFinder(new ServerLookup(surveys, patience), new AccountCache(limits, clock), log);
+    }
+
+    /** What is found goes into a folder from now on, as far as that takes it, and not into memory. */
+    public void keepIn(KeptAccounts accounts) {
+        folder = accounts;
     }
 
     /**
@@ -79,6 +95,48 @@ public final class AccountFinder {
     /** The tokens that were found, by the public keys of their accounts. */
     Map<String, String> found() {
         return found;
+    }
+
+    /** Whether an account that was found is within the limits of the cache, if there is one. */
+    boolean isCached(String account) {
+        return cache == null || cache.has(account);
+    }
+
+    private void addToCache(String account) {
+        if (cache != null) {
+            cache.add(account);
+        }
+    }
+
+    /** A user has logged in: asks for the account again if it has left the cache. The user does not wait, since nobody may answer. */
+    void noteLogin(TrustedAccount account) {
+        Renewal ready = renewal;
+        if (ready != null && cache != null && found.containsKey(account.key()) && !cache.use(account.key())) {
+            source.findOther(account.key(), account.text())
+                    .thenAcceptAsync(text -> takeIfNewer(account.key(), text, ready), ready.worker());
+        }
+    }
+
+    /** A server that lags behind must not take a revocation back. */
+    private void takeIfNewer(String account, String text, Renewal ready) {
+        if (!(ready.inForce().get() instanceof TokenAuthenticator present)) {
+            return;
+        }
+        Token offered = usable(account, text, present.mode());
+        String before = found.get(account);
+        if (offered == null
+                || before == null
+                || offered.issuedAt()
+                        <= Token.readAgain(before, Token.Kind.ACCOUNT).issuedAt()
+                || !found.replace(account, before, text)) {
+            return;
+        }
+        try {
+            ready.renew().run();
+        } catch (IllegalArgumentException e) {
+            found.replace(account, text, before);
+            log.warn("The server cannot work with the newer JWT of account " + account + ": " + e.getMessage());
+        }
     }
 
     /**
@@ -133,8 +191,9 @@ public final class AccountFinder {
         }
         collect(Set.of(account), new HashMap<>(), asking.mode())
                 .whenComplete((tokens, failure) -> {
-                    if (failure == null) {
+                    if (failure == null && folder == null) {
                         found.putAll(tokens);
+                        tokens.keySet().forEach(this::addToCache);
                     }
                 })
                 .whenCompleteAsync(
@@ -144,7 +203,7 @@ public final class AccountFinder {
                                 log.warn("Account " + account + " could not be fetched from " + source + ": "
                                         + reason(failure));
                             } else if (tokens.containsKey(account)) {
-                                next = putInForce(account, tokens.keySet(), ready, asking);
+                                next = putInForce(account, tokens, ready, asking);
                             }
                             searches.remove(account);
                             search.complete(next);
@@ -162,6 +221,7 @@ public final class AccountFinder {
         String before = found.put(account, token);
         try {
             ready.renew().run();
+            addToCache(account);
             return true;
         } catch (IllegalArgumentException e) {
             found.compute(account, (key, refused) -> before); // the server cannot work with the new one
@@ -184,9 +244,14 @@ public final class AccountFinder {
 
     /** After a start many accounts are found at the same time: whoever comes first puts all in force. */
     private TokenAuthenticator putInForce(
-            String account, Set<String> accounts, Renewal ready, TokenAuthenticator asking) {
+            String account, Map<String, String> tokens, Renewal ready, TokenAuthenticator asking) {
+        Set<String> accounts = tokens.keySet();
+        KeptAccounts kept = folder;
         try {
-            if (!(ready.inForce().get() instanceof TokenAuthenticator present && present.knowsAccount(account))) {
+            if (kept != null) {
+                kept.merge(tokens.values(), asking.mode().trusted());
+            } else if (!(ready.inForce().get() instanceof TokenAuthenticator present
+                    && present.knowsAccount(account))) {
                 ready.renew().run();
             }
             return ready.inForce().get() instanceof TokenAuthenticator renewed ? renewed : asking;
@@ -201,7 +266,7 @@ public final class AccountFinder {
     private CompletableFuture<Map<String, String>> collect(
             Set<String> accounts, Map<String, String> tokens, OperatorMode mode) {
         Map<String, CompletableFuture<String>> answers = new HashMap<>();
-        accounts.forEach(account -> answers.put(account, source.find(account)));
+        accounts.forEach(account -> answers.put(account, source.findOther(account, mode.tokenOf(account))));
         return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
                 .thenCompose(all -> {
                     Set<String> exporters = new HashSet<>();

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -32,14 +34,29 @@ final class AccountFolder {
     /** All tokens by the public keys of their accounts. */
     SortedMap<String, String> all() throws IOException {
         SortedMap<String, String> tokens = new TreeMap<>();
+        for (String account : accounts()) {
+            tokens.put(account, read(path(account)));
+        }
+        return tokens;
+    }
+
+    /** The public keys of all accounts. */
+    Set<String> accounts() throws IOException {
+        Set<String> accounts = new HashSet<>();
         for (Path name : disk.list(options.directory())) {
             String file = String.valueOf(name.getFileName());
             String account = file.endsWith(SUFFIX) ? file.substring(0, file.length() - SUFFIX.length()) : "";
             if (NKey.isPublicKey(NKey.Type.ACCOUNT, account)) {
-                tokens.put(account, read(options.directory().resolve(file)));
+                accounts.add(account);
             }
         }
-        return tokens;
+        return accounts;
+    }
+
+    /** The token of an account, or null if none is kept. */
+    @Nullable
+    String tokenOf(String account) throws IOException {
+        return NKey.isPublicKey(NKey.Type.ACCOUNT, account) && disk.exists(path(account)) ? read(path(account)) : null;
     }
 
     private String read(Path path) throws IOException {

@@ -15,6 +15,11 @@ public interface AccountRegistry {
     /** The tokens by the public keys of their accounts. */
     SortedMap<String, String> all();
 
+    /** The token of one account; empty if there is none. */
+    default String tokenOf(String account) {
+        return all().getOrDefault(account, "");
+    }
+
     /** What servers with the same tokens have in common: the XOR of the SHA-256 of each. */
     default byte[] digest() {
         try {

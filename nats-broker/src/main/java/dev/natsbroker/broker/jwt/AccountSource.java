@@ -8,6 +8,11 @@ interface AccountSource {
     /** The token of an account; empty if there is none. Comes or fails in time, whatever the other side does. */
     CompletableFuture<String> find(String account);
 
+    /** The same for an account whose token {@code outdated} is of no use: where several answer, another one may have a better. */
+    default CompletableFuture<String> findOther(String account, String outdated) {
+        return find(account);
+    }
+
     /**
      * Called before anything is looked up; fails with the reason if nobody is there.
      *

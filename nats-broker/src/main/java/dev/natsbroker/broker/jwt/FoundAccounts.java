@@ -25,7 +25,9 @@ public final class FoundAccounts implements AccountRegistry {
 
     @Override
     public SortedMap<String, String> all() {
-        return new TreeMap<>(finder.found());
+        SortedMap<String, String> all = new TreeMap<>(finder.found());
+        all.keySet().removeIf(account -> !finder.isCached(account));
+        return all;
     }
 
     @Override

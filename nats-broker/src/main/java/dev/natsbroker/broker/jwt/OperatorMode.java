@@ -70,7 +70,7 @@ public record OperatorMode(
         all(given, disk, finder == null ? Map.of() : finder.found()).forEach((key, text) -> {
             Token token = account(key, text, trusted, tokens, log);
             if (token != null) {
-                accounts.put(key, TrustedAccount.of(token, strict.contains(token.issuer())));
+                accounts.put(key, TrustedAccount.of(token, text, strict.contains(token.issuer())));
             }
         });
         AccountSet set = new AccountSet(accounts, tokens, seconds, log);
@@ -87,6 +87,12 @@ public record OperatorMode(
                         .systemAccount(systemAccount)
                         .build(),
                 set.changesAt());
+    }
+
+    /** The token of an account; empty if it is not in force. */
+    public String tokenOf(String account) {
+        TrustedAccount known = accounts.get(account);
+        return known == null ? "" : known.text();
     }
 
     /** Whether users may log in to {@code account}, as far as {@code resolver_pinned_accounts} is concerned. */

@@ -1,18 +1,20 @@
 package dev.natsbroker.broker.jwt;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Asks whoever knows accounts in the system account: other servers, or a client that offers the same service. */
 final class ServerLookup implements AccountSource {
-    private static final byte[] NOTHING = {};
-
-    private final ServiceRequests requests;
+    private final Surveys surveys;
+    private final Duration patience;
     private volatile @Nullable String systemAccount;
 
-    ServerLookup(ServiceRequests requests) {
-        this.requests = requests;
+    ServerLookup(Surveys surveys, Duration patience) {
+        this.surveys = surveys;
+        this.patience = patience;
     }
 
     @Override
@@ -23,12 +25,23 @@ final class ServerLookup implements AccountSource {
 
     @Override
     public CompletableFuture<String> find(String account) {
+        return findOther(account, "");
+    }
+
+    @Override
+    public CompletableFuture<String> findOther(String account, String outdated) {
+        Predicate<byte[]> isUseful =
+                answer -> !text(answer).isEmpty() && !text(answer).equals(outdated);
         String system = systemAccount;
         return system == null
                 ? CompletableFuture.completedFuture("")
-                : requests.ask(system, "$SYS.REQ.ACCOUNT." + account + ".CLAIMS.LOOKUP", NOTHING, NOTHING)
-                        .thenApply(answer -> new String(answer, StandardCharsets.UTF_8).strip())
+                : surveys.askAll(system, "$SYS.REQ.ACCOUNT." + account + ".CLAIMS.LOOKUP", patience, isUseful)
+                        .thenApply(ServerLookup::text)
                         .toCompletableFuture();
+    }
+
+    private static String text(byte[] answer) {
+        return new String(answer, StandardCharsets.UTF_8).strip();
     }
 
     /** Those who know an account may be away. */

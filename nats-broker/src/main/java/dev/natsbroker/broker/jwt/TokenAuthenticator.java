@@ -123,6 +123,9 @@ public final class TokenAuthenticator implements Authenticator {
         requireProof(user, account, credentials);
         TokenUsers.requireAllowed(TokenUsers.claims(user, account), credentials);
         UserIdentity identity = users.identity(user, account, text);
+        if (finder != null) {
+            finder.noteLogin(account);
+        }
         Callouts.Service service = account.serviceFor(user.subject());
         return callouts == null || service == null
                 ? CompletableFuture.completedFuture(new AuthResult.Accepted(identity))

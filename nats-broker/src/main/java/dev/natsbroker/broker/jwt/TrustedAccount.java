@@ -12,6 +12,7 @@ import tools.jackson.databind.node.MissingNode;
  * What the token of an account says about its users. Immutable.
  *
  * @param token the token
+ * @param text the token as it was signed
  * @param signingKeys further keys that may sign users, each with the template that its users get, or a missing node
  * @param defaultPermissions for users whose tokens say nothing
  * @param isStrict whether only these further keys may sign users, and the account's own key may not
@@ -19,13 +20,14 @@ import tools.jackson.databind.node.MissingNode;
  */
 record TrustedAccount(
         Token token,
+        String text,
         Map<String, JsonNode> signingKeys,
         @Nullable PermissionOptions defaultPermissions,
         boolean isStrict,
         Callouts.@Nullable Service service) {
     private static final String ANY_ACCOUNT = "*";
 
-    static TrustedAccount of(Token token, boolean isStrict) {
+    static TrustedAccount of(Token token, String text, boolean isStrict) {
         Map<String, JsonNode> keys = new HashMap<>();
         for (JsonNode key : token.nats().path("signing_keys")) {
             if (key.isObject()) {
@@ -38,6 +40,7 @@ record TrustedAccount(
         String xkey = authorization.path("xkey").asString("");
         return new TrustedAccount(
                 token,
+                text,
                 keys,
                 TokenPermissions.read(token.nats().path("default_permissions")),
                 isStrict,

@@ -51,9 +51,7 @@ final class ClaimsServices {
             case "UPDATE" -> List.of(update(account, text));
             case "LIST" -> List.of(encode("data", accounts.all().keySet()));
             case "LOOKUP" ->
-                List.of(accounts.all()
-                        .getOrDefault(account == null ? "" : account, "")
-                        .getBytes(StandardCharsets.UTF_8));
+                List.of(accounts.tokenOf(account == null ? "" : account).getBytes(StandardCharsets.UTF_8));
             case "DELETE" -> List.of(delete(text));
             default -> Arrays.equals(body, accounts.digest()) ? List.of(new byte[0]) : pack();
         };

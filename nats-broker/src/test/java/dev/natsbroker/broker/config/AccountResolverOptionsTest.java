@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.URI;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,9 +42,11 @@ class AccountResolverOptionsTest {
 
     @Test
     void shouldAskOtherServersForACache() {
-        OperatorOptions options = load("{ type: cache, dir: jwt, ttl: \"1h\", limit: 100 }");
+        OperatorOptions options = load("{ type: cache, dir: jwt, ttl: \"1h\", limit: 100, timeout: \"1.9s\" }");
 
         assertThat(options.asksServers()).isTrue();
         assertThat(options.resolver()).isNull();
+        assertThat(options.resolverLimits())
+                .isEqualTo(new ResolverLimits(100, Duration.ofHours(1), Duration.ofMillis(1900)));
     }
 }

@@ -27,11 +27,12 @@ class KeptAccountsTest {
     private boolean isRefused;
 
     private KeptAccounts registry() {
-        return new KeptAccounts(Disk.system(), new ResolverOptions(folder.resolve("jwt"), true, false), Map::of, () -> {
-            if (isRefused) {
-                throw new IllegalArgumentException("cannot work with that");
-            }
-        });
+        return new KeptAccounts(
+                Disk.system(), new ResolverOptions(folder.resolve("jwt"), true, false), 0, Map::of, () -> {
+                    if (isRefused) {
+                        throw new IllegalArgumentException("cannot work with that");
+                    }
+                });
     }
 
     @Test

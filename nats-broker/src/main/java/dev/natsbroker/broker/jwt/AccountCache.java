@@ -1,0 +1,77 @@
+package dev.natsbroker.broker.jwt;
+
+import dev.natsbroker.broker.config.ResolverLimits;
+import dev.natsbroker.broker.runtime.BrokerClock;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Which of the accounts that were found need not be asked for again: those used last, for a time. The others stay in force, because clients,
+ * streams and importers depend on them. Thread-safe.
+ */
+final class AccountCache {
+    private static final long DEFAULT_LIMIT = 1000;
+
+    private final long limit;
+    private final long ttlNanos;
+    private final BrokerClock clock;
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /** When each was added; the one that was used last is at the end. */
+    private final Map<String, Long> addedNanos = new LinkedHashMap<>();
+
+    AccountCache(ResolverLimits limits, BrokerClock clock) {
+        this.limit = limits.accounts() == 0 ? DEFAULT_LIMIT : limits.accounts();
+        this.ttlNanos = limits.ttl().isZero() ? Long.MAX_VALUE : limits.ttl().toNanos();
+        this.clock = clock;
+    }
+
+    /** The account's time begins anew. */
+    void add(String account) {
+        lock.lock();
+        try {
+            putLast(account, clock.nanoTime());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns whether the account was here. It is afterwards, so that only one of many logins asks for it. */
+    boolean use(String account) {
+        lock.lock();
+        try {
+            Long added = addedNanos.get(account);
+            if (added != null && isFresh(added)) {
+                putLast(account, added);
+                return true;
+            }
+            putLast(account, clock.nanoTime());
+            return false;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    boolean has(String account) {
+        lock.lock();
+        try {
+            Long added = addedNanos.get(account);
+            return added != null && isFresh(added);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private boolean isFresh(long added) {
+        return clock.nanoTime() - added < ttlNanos;
+    }
+
+    private void putLast(String account, long added) {
+        addedNanos.remove(account);
+        addedNanos.put(account, added);
+        if (addedNanos.size() > limit) {
+            addedNanos.remove(addedNanos.keySet().iterator().next());
+        }
+    }
+}
