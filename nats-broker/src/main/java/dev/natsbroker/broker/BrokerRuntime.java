@@ -9,6 +9,7 @@ import dev.natsbroker.broker.config.OptionsDifference;
 import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jwt.AccountFinder;
+import dev.natsbroker.broker.jwt.OperatorMode;
 import dev.natsbroker.broker.jwt.TokenAuthenticator;
 import dev.natsbroker.broker.lane.LaneFailures;
 import dev.natsbroker.broker.link.LoopContext;
@@ -185,9 +186,7 @@ final class BrokerRuntime implements BrokerView {
         return new Administration(
                 reloadOnRequest,
                 logins.registry(() -> options.authorization().operator(), disk, this::renewAccounts),
-                () -> authenticator.users() instanceof TokenAuthenticator tokens
-                        ? tokens.mode().trusted()
-                        : List.of());
+                () -> operatorMode().map(OperatorMode::trusted).orElse(List.of()));
     }
 
     private void startJetStream() throws IOException {
@@ -210,10 +209,7 @@ final class BrokerRuntime implements BrokerView {
 
     void reload(BrokerOptions given) {
         apply(given);
-        AccountFinder finder = logins.finder();
-        if (finder != null && authenticator.users() instanceof TokenAuthenticator tokens) {
-            finder.findAgain(tokens.mode());
-        }
+        Optional.ofNullable(logins.finder()).ifPresent(finder -> operatorMode().ifPresent(finder::findAgain));
     }
 
     private void apply(BrokerOptions given) {
@@ -269,9 +265,16 @@ final class BrokerRuntime implements BrokerView {
 
     /** When accounts share something else than now, in seconds since 1970; 0 for never. */
     private long accountsChangeAt() {
-        return authenticator.users() instanceof TokenAuthenticator tokens
-                ? tokens.mode().changesAt()
-                : 0;
+        return operatorMode().map(OperatorMode::changesAt).orElse(0L);
+    }
+
+    private Optional<OperatorMode> operatorMode() {
+        return authenticator.users() instanceof TokenAuthenticator jwt ? Optional.of(jwt.mode()) : Optional.empty();
+    }
+
+    @Override
+    public String accountToken(String account) {
+        return operatorMode().map(mode -> mode.tokenOf(account)).orElse("");
     }
 
     void enterLameDuckMode() {

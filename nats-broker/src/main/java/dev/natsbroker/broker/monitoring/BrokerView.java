@@ -53,6 +53,11 @@ public interface BrokerView {
     /** The accounts. */
     Accounts accounts();
 
+    /** The JWT of an operator's account, whose signature was found right; empty for other accounts. */
+    default String accountToken(String account) {
+        return "";
+    }
+
     /** The event loops. */
     List<LoopContext> loops();
 

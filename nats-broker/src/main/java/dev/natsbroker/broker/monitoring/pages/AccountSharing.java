@@ -7,10 +7,12 @@ import dev.natsbroker.broker.config.LatencyOptions;
 import dev.natsbroker.broker.config.SharedKind;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.subject.Subjects;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** What an account exports and imports, as {@code /accountz} shows it. */
 record AccountSharing(List<Export> exports, List<Import> imports) {
@@ -23,16 +25,19 @@ record AccountSharing(List<Export> exports, List<Import> imports) {
             @OmitEmpty boolean tokenReq,
             @OmitEmpty @Nullable String responseType,
             @OmitEmpty @Nullable Latency serviceLatency,
-            @OmitEmpty List<String> approvedAccounts) {
-        static Export of(ExportOptions export) {
+            @OmitEmpty List<String> approvedAccounts,
+            @OmitEmpty Map<String, Instant> revokedActivations) {
+        static Export of(ExportOptions export, AccountClaims claims) {
+            JsonNode signed = claims.export(typeOf(export.kind()), export.subject());
             boolean isService = export.kind() == SharedKind.SERVICE;
             return new Export(
                     export.subject(),
                     typeOf(export.kind()),
-                    false,
+                    signed.path("token_req").asBoolean(false),
                     isService ? responseType(export) : null,
                     Latency.of(export.latency()),
-                    export.accounts());
+                    export.accounts(),
+                    AccountClaims.times(signed.path("revocations")));
         }
 
         private static String responseType(ExportOptions export) {
@@ -93,11 +98,14 @@ record AccountSharing(List<Export> exports, List<Import> imports) {
     }
 
     /** The exports and imports of {@code account}, which is among {@code accounts}. */
-    static AccountSharing of(@Nullable AccountOptions account, Map<String, AccountOptions> accounts) {
+    static AccountSharing of(
+            @Nullable AccountOptions account, Map<String, AccountOptions> accounts, AccountClaims claims) {
         return account == null
                 ? NONE
                 : new AccountSharing(
-                        account.exports().stream().map(Export::of).toList(),
+                        account.exports().stream()
+                                .map(export -> Export.of(export, claims))
+                                .toList(),
                         account.imports().stream()
                                 .map(imported -> Import.of(imported, accounts))
                                 .toList());

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** The page {@code /accountz}: the names of all accounts, or one account in detail. */
 public record Accountz(
@@ -34,7 +35,13 @@ public record Accountz(
             @OmitEmpty Map<String, List<Destination>> mappings,
             @OmitEmpty List<AccountSharing.Export> exports,
             @OmitEmpty List<AccountSharing.Import> imports,
+            @OmitEmpty String jwt,
+            @OmitEmpty String issuerKey,
             @OmitEmpty String nameTag,
+            @OmitEmpty List<String> tags,
+            @OmitEmpty @Nullable JsonNode decodedJwt,
+            @OmitEmpty List<AccountClaims.Issue> validationResultJwt,
+            @OmitEmpty Map<String, Instant> revokedUser,
             InterestStats sublistStats) {}
 
     /**

@@ -10,6 +10,7 @@ import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.InterestStats;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.MatchCounts;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -51,12 +52,15 @@ public final class AccountzSource {
     private Accountz.Detail detail(Account account) {
         List<Account> itself = List.of(account);
         Map<String, AccountOptions> accounts = view.options().accounts();
-        AccountSharing shared = AccountSharing.of(accounts.get(account.name()), accounts);
+        String token = view.accountToken(account.name());
+        AccountClaims claims = AccountClaims.of(token);
+        Instant now = view.now();
+        AccountSharing shared = AccountSharing.of(accounts.get(account.name()), accounts, claims);
         return new Accountz.Detail(
                 account.name(),
                 view.optionsLoadedAt(),
                 account.isSystem(),
-                false,
+                claims.isExpiredAt(now),
                 true,
                 hasJetStream(account),
                 0,
@@ -65,7 +69,13 @@ public final class AccountzSource {
                 mappings(mappingsOf(account.name(), view.options())),
                 shared.exports(),
                 shared.imports(),
-                account.name(),
+                token,
+                claims.issuer(),
+                claims.nameOr(account.name()),
+                claims.tags(),
+                claims.decoded(),
+                claims.issuesAt(now),
+                claims.revokedUsers(),
                 InterestStats.of(itself, MatchCounts.of(view, itself)));
     }
 

@@ -1,0 +1,89 @@
+package dev.natsbroker.broker.monitoring.pages;
+
+import dev.natsbroker.broker.json.GoJson;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+
+/**
+ * What {@code /accountz} shows of the JWT of an account.
+ *
+ * @param claims a missing node for an account without one
+ */
+record AccountClaims(JsonNode claims) {
+    private static final long END_OF_9999 = 253_402_300_799L;
+
+    /** What is wrong with a JWT. */
+    record Issue(String description, boolean blocking, boolean timeCheck) {}
+
+    /** @param token one that is in force, and so well-formed; empty for none */
+    static AccountClaims of(String token) {
+        return new AccountClaims(
+                token.isEmpty()
+                        ? MissingNode.getInstance()
+                        : GoJson.tree(Base64.getUrlDecoder().decode(token.split("\\.", -1)[1])));
+    }
+
+    @Nullable
+    JsonNode decoded() {
+        return claims.isMissingNode() ? null : claims;
+    }
+
+    String issuer() {
+        return claims.path("iss").asString("");
+    }
+
+    String nameOr(String key) {
+        String name = claims.path("name").asString("");
+        return name.isEmpty() ? key : name;
+    }
+
+    List<String> tags() {
+        return claims.at("/nats/tags")
+                .valueStream()
+                .map(tag -> tag.asString(""))
+                .toList();
+    }
+
+    boolean isExpiredAt(Instant now) {
+        long expires = claims.path("exp").asLong(0);
+        return expires != 0 && now.getEpochSecond() >= expires;
+    }
+
+    /** Only its times can be wrong: a JWT with other faults does not come in force. */
+    List<Issue> issuesAt(Instant now) {
+        if (isExpiredAt(now)) {
+            return List.of(new Issue("claim is expired", false, true));
+        }
+        return now.getEpochSecond() < claims.path("nbf").asLong(0)
+                ? List.of(new Issue("claim is not yet valid", false, true))
+                : List.of();
+    }
+
+    Map<String, Instant> revokedUsers() {
+        return times(claims.at("/nats/revocations"));
+    }
+
+    /** The claims about an export; a missing node if there are none. */
+    JsonNode export(String type, String subject) {
+        return claims.at("/nats/exports")
+                .valueStream()
+                .filter(export -> export.path("type").asString("").equals(type)
+                        && export.path("subject").asString("").equals(subject))
+                .findFirst()
+                .orElse(MissingNode.getInstance());
+    }
+
+    /** Revocations by public key, within the years that RFC 3339 can write. */
+    static Map<String, Instant> times(JsonNode revocations) {
+        Map<String, Instant> times = new TreeMap<>();
+        revocations.forEachEntry((key, seconds) ->
+                times.put(key, Instant.ofEpochSecond(Math.max(0, Math.min(seconds.asLong(0), END_OF_9999)))));
+        return times;
+    }
+}
