@@ -10,13 +10,15 @@ import java.security.Signature;
 import java.security.interfaces.EdECPublicKey;
 import java.security.spec.EdECPoint;
 import java.security.spec.EdECPrivateKeySpec;
-import java.security.spec.EdECPublicKeySpec;
 import java.security.spec.NamedParameterSpec;
+import software.pando.crypto.nacl.Crypto;
 
-/** Ed25519 (RFC 8032) of the JDK, on the raw 32-byte keys that NKeys hold. */
+/** Ed25519 (RFC 8032) on the raw 32-byte keys that NKeys hold. The JDK does all that touches a secret. */
 final class Ed25519 {
     private static final String ALGORITHM = "Ed25519";
     private static final int KEY_BYTES = 32;
+    private static final int SIGNATURE_BYTES = 64;
+    private static final BigInteger PRIME = BigInteger.ONE.shiftLeft(255).subtract(BigInteger.valueOf(19));
 
     private Ed25519() {}
 
@@ -43,24 +45,20 @@ final class Ed25519 {
         }
     }
 
+    /** Not by the JDK, which takes several times as long: a start checks the signature of every account. */
     static boolean verify(byte[] publicKey, byte[] data, byte[] signed) {
         try {
-            Signature signature = Signature.getInstance(ALGORITHM);
-            signature.initVerify(KeyFactory.getInstance(ALGORITHM)
-                    .generatePublic(new EdECPublicKeySpec(NamedParameterSpec.ED25519, decode(publicKey))));
-            signature.update(data);
-            return signature.verify(signed);
-        } catch (GeneralSecurityException notAKeyOrSignature) {
+            return signed.length == SIGNATURE_BYTES
+                    && isCanonical(publicKey)
+                    && Crypto.signVerify(Crypto.signingPublicKey(publicKey.clone()), data, signed);
+        } catch (RuntimeException notOnTheCurve) { // the library has no narrower type for it
             return false;
         }
     }
 
-    /** The y coordinate in little-endian order; the highest bit is the parity of x. */
-    private static EdECPoint decode(byte[] publicKey) {
-        byte[] y = reversed(publicKey);
-        boolean xOdd = (y[0] & 0x80) != 0;
-        y[0] &= 0x7F;
-        return new EdECPoint(xOdd, new BigInteger(1, y));
+    /** A key is the y coordinate in little-endian order, and the parity of x. RFC 8032 wants y reduced, which the library does not check. */
+    private static boolean isCanonical(byte[] publicKey) {
+        return new BigInteger(1, reversed(publicKey)).clearBit(255).compareTo(PRIME) < 0;
     }
 
     private static byte[] encode(EdECPoint point) {
