@@ -41,8 +41,8 @@ public final class RemoteInterest {
         if (present == null) {
             Subscription added = new Subscription(link, said.subject(), said.queue(), NO_SID, said.origin());
             added.weight(said.members());
+            interest.add(added); // first: what monitoring shows is in force
             subscriptions.put(key, added);
-            interest.add(added);
         } else if (present.weight() != said.members()) {
             interest.weigh(present, said.members());
         }

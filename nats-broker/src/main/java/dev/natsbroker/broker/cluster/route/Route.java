@@ -127,11 +127,12 @@ final class Route implements PeerSession {
         isDeciding = true;
         routes.owner().run(() -> {
             RouteRefusal refusal = routes.register(this, said);
-            connection.loop().run(() -> decided(refusal));
+            List<Account> carried = refusal == null ? routes.carriedBy(this) : List.of();
+            connection.loop().run(() -> decided(refusal, carried));
         });
     }
 
-    private void decided(@Nullable RouteRefusal refusal) {
+    private void decided(@Nullable RouteRefusal refusal, List<Account> carried) {
         isDeciding = false;
         if (connection.isClosing()) {
             return;
@@ -151,14 +152,15 @@ final class Route implements PeerSession {
         }
         connection.established();
         connection.flush(); // INFO leaves before what follows it
-        routes.owner().run(() -> routes.announceAll(this));
+        // Before decoding goes on: a request could otherwise leave ahead of the interest in its reply.
+        announce(carried);
         connection.ping();
         connection.flush();
         connection.resumeDecoding();
     }
 
     /** Tells the other server who listens in these accounts. Any thread. */
-    void announce(List<Account> carried) {
+    private void announce(List<Account> carried) {
         connection.loop().run(() -> {
             if (isRegistered && !connection.isClosing()) {
                 carried.forEach(account -> accountOf(account).announceTo(announcer));

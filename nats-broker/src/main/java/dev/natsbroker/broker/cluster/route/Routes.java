@@ -246,13 +246,13 @@ public final class Routes {
     }
 
     /** The accounts whose interest is announced over {@code route}. */
-    void announceAll(Route route) {
+    List<Account> carriedBy(Route route) {
         ClusterPeer peer = peerOf(route);
-        if (peer != null) {
-            route.announce(accounts.all().stream()
-                    .filter(account -> peer.carries(route, account))
-                    .toList());
-        }
+        return peer == null
+                ? List.of()
+                : accounts.all().stream()
+                        .filter(account -> peer.carries(route, account))
+                        .toList();
     }
 
     /** There is one more account. Any thread. */
