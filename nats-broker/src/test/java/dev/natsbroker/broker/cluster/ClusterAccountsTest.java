@@ -84,9 +84,6 @@ class ClusterAccountsTest {
 
     private static String answer(RawClient operator) {
         String line = operator.readLine();
-        if (line.equals("PING")) {
-            return answer(operator);
-        }
         int length = Integer.parseInt(line.substring(line.lastIndexOf(' ') + 1));
         return new String(operator.receive(length + 2), UTF_8);
     }

@@ -76,7 +76,7 @@ class ClusterTest {
         List<String> all = IntStream.range(0, 3)
                 .mapToObj(i -> "127.0.0.1:" + cluster.get(i).port())
                 .toList();
-        try (RawClient client = RawClient.dial(cluster.get(0).port())) {
+        try (RawClient client = RawClient.dial(cluster.get(0).port()).answeringPings()) {
             JsonNode info = client.readInfo();
             assertThat(info.path("cluster").asString()).isEqualTo("C1");
             assertThat(urls(info)).containsExactlyInAnyOrderElementsOf(all);

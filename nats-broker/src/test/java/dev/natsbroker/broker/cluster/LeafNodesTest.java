@@ -54,7 +54,7 @@ class LeafNodesTest {
     }
 
     private static RawClient connect(NatsBroker server) {
-        return RawClient.connect(server.port());
+        return RawClient.connect(server.port()).answeringPings();
     }
 
     @Test

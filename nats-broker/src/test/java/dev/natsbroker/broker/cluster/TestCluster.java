@@ -77,8 +77,15 @@ final class TestCluster implements AutoCloseable {
             int each = options.poolSize() + options.accounts().size() + 1;
             Await.until(
                     "routes of " + server.view().serverName(),
-                    () -> !isRunning(server) || routes(server).size() == others * each);
+                    () -> !isRunning(server) || hasAnsweredRoutes(server, others * each));
         }
+    }
+
+    /** A route is listed before anything has crossed it. The answer to its first PING follows all interest that the other server had. */
+    private static boolean hasAnsweredRoutes(NatsBroker server, int count) {
+        List<RouteFigures> routes = routes(server);
+        return routes.size() == count
+                && routes.stream().allMatch(route -> route.connection().rttNanos() > 0);
     }
 
     private static boolean isRunning(NatsBroker server) {
@@ -96,18 +103,22 @@ final class TestCluster implements AutoCloseable {
 
     /** A client of one of the servers that wants no news of the cluster. */
     RawClient connect(int index) {
-        return RawClient.connect(servers.get(index).port());
+        return RawClient.connect(servers.get(index).port()).answeringPings();
     }
 
     /** A client of one of the servers with this user, whose password is the same. */
     RawClient connect(int index, String user) {
         return RawClient.connect(
-                servers.get(index).port(), "\"headers\":true", "\"user\":\"" + user + "\",\"pass\":\"" + user + "\"");
+                        servers.get(index).port(),
+                        "\"headers\":true",
+                        "\"user\":\"" + user + "\",\"pass\":\"" + user + "\"")
+                .answeringPings();
     }
 
     /** A client that gets news of the cluster; the first INFO that follows its PING is read. */
     RawClient connectWithNews(int index) {
         RawClient client = RawClient.connect(servers.get(index).port(), "\"protocol\":1")
+                .answeringPings()
                 .send("PING\r\n")
                 .expect("PONG\r\n");
         client.readInfo();

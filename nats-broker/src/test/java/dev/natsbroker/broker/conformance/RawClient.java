@@ -24,10 +24,12 @@ import tools.jackson.databind.json.JsonMapper;
 public final class RawClient implements AutoCloseable {
     private static final int READ_TIMEOUT_MILLIS = 30_000;
     private static final int BUFFER_SIZE = 64 << 10;
+    private static final String PING = "PING\r\n";
     private static final JsonMapper JSON = new JsonMapper();
 
     private final Socket socket;
     private final InputStream in;
+    private boolean answersPings;
 
     private RawClient(Socket socket) throws IOException {
         this.socket = socket;
@@ -85,6 +87,12 @@ public final class RawClient implements AutoCloseable {
             json.append(',').append(field);
         }
         return send("CONNECT " + json + "}\r\n");
+    }
+
+    /** For a server on the real clock, whose first PING falls into any test that takes two seconds: lines PING are answered and not shown. */
+    public RawClient answeringPings() {
+        answersPings = true;
+        return this;
     }
 
     /** These lines, each with CRLF. */
@@ -147,12 +155,26 @@ public final class RawClient implements AutoCloseable {
     /** The next byte, or -1 when the connection or the patience ends. */
     private int read() {
         try {
+            while (answersPings && takePing()) {
+                trySend("PONG\r\n".getBytes(StandardCharsets.UTF_8));
+            }
             return in.read();
         } catch (SocketTimeoutException | SocketException e) {
             return -1;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private boolean takePing() throws IOException {
+        in.mark(PING.length());
+        for (int i = 0; i < PING.length(); i++) {
+            if (in.read() != PING.charAt(i)) {
+                in.reset();
+                return false;
+            }
+        }
+        return true;
     }
 
     private void readAvailable(ByteArrayOutputStream to) {
