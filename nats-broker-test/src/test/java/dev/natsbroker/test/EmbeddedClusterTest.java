@@ -71,6 +71,7 @@ class EmbeddedClusterTest {
                 assertThat(server(moves)).isIn("nats-2", "nats-3");
 
                 // when
+                moves.flush(LONG); // the client tells of its subscriptions before the server has them
                 assertions.awaitIdle(); // so that each server knows who listens
                 stays.publish("orders.new", "one".getBytes(StandardCharsets.UTF_8));
 

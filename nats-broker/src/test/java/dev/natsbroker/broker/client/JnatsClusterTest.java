@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.NatsBroker;
+import dev.natsbroker.broker.cluster.route.RouteFigures;
 import dev.natsbroker.broker.conformance.Await;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.Matches;
@@ -13,6 +14,7 @@ import io.nats.client.Options;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +35,15 @@ class JnatsClusterTest {
                     "cluster { name: C1, listen: \"127.0.0.1:-1\"\n" + routes + " }",
                     "lame_duck_grace_period: \"1ms\""));
         }
+        // The others learn of each other from the first one, which the tests end.
+        for (NatsBroker server : servers) {
+            int each = server.options().cluster().poolSize() + 1;
+            Await.until("all routes", () -> routes(server).size() == 2 * each);
+        }
+    }
+
+    private static List<RouteFigures> routes(NatsBroker server) {
+        return Objects.requireNonNull(server.view().servers()).routes(false);
     }
 
     @AfterEach
@@ -80,6 +91,14 @@ class JnatsClusterTest {
                 "the client is elsewhere",
                 () -> List.of(servers.get(1).serverId(), servers.get(2).serverId())
                         .contains(connection.getServerInfo().getServerId()));
+        // Until its routes have ended, the interest of the first server would pass for the new one.
+        String gone = servers.get(0).serverId();
+        for (NatsBroker server : servers.subList(1, 3)) {
+            Await.until(
+                    "the end of the routes to the first server",
+                    () -> routes(server).stream()
+                            .noneMatch(route -> route.connection().serverId().equals(gone)));
+        }
         awaitListeners("news", 1, 1, 2);
         for (int i = 1; i < 3; i++) {
             try (Connection publisher = Brokers.connect(servers.get(i))) {
