@@ -87,20 +87,32 @@ final class Leaders {
             if (serving.length == 1) {
                 return serving[0];
             }
-            List<String> known = streamsOf(account)
-                    .map(each -> each.key().name())
-                    .distinct()
-                    .sorted()
-                    .toList();
-            if (!known.contains(stream)) {
-                throw new IllegalArgumentException(
-                        "There is no stream \"" + stream + "\"; the running servers know " + known);
-            }
+            requireStream(account, stream);
             pause(
                     begin,
                     "Stream " + stream + " has no leader",
                     "a majority of its servers has to run and be connected");
         }
+    }
+
+    private void requireStream(String account, String stream) {
+        if (cluster.hasNetwork() && !namesIn(account).contains(stream)) {
+            // If the meta leader has died right after making it, the others learn of it from the next one.
+            cluster.awaitJetStream();
+        }
+        List<String> known = namesIn(account);
+        if (!known.contains(stream)) {
+            throw new IllegalArgumentException(
+                    "There is no stream \"" + stream + "\"; the running servers know " + known);
+        }
+    }
+
+    private List<String> namesIn(String account) {
+        return streamsOf(account)
+                .map(each -> each.key().name())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     private static boolean serves(NatsBroker server, String account, String stream) {

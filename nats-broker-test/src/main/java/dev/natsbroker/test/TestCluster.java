@@ -167,7 +167,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Waits for the elections, unless a link that is still broken may keep them from ending. */
-    private void awaitJetStream() {
+    void awaitJetStream() {
         boolean areLinksFine = network().pairs().stream()
                 .noneMatch(pair -> pair.link().isCut() || pair.link().isSlow());
         if (areLinksFine && running().size() > servers.size() / 2) {
