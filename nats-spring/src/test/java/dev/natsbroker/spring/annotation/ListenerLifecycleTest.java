@@ -418,6 +418,8 @@ class ListenerLifecycleTest {
         for (int i = 0; i < concurrency + 3; i++) {
             publishSurely("stubborn.a", "");
         }
+        // The server has them all, but the short stop does not wait for those on their way to the listener.
+        own.container().getConnectionFactory().getConnection().flush(Duration.ofSeconds(5));
         await().until(() -> listener.begun.availablePermits() == concurrency);
 
         // when

@@ -78,7 +78,8 @@ class SilentServerTest {
                                 .requestTimeout(Duration.ofMillis(300))
                                 .build()),
                 (message, ack) -> {});
-        assertThat(container.getJetStreamState().consuming()).isTrue();
+        // The short timeout holds for the start as well, which then goes on in the background.
+        await().until(() -> container.getJetStreamState().consuming());
 
         // when
         nats.beSilent();
