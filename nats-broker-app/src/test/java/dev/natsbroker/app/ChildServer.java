@@ -50,8 +50,10 @@ final class ChildServer implements AutoCloseable {
     }
 
     /** Starts it as the launcher does: with SIGHUP ignored, so that it cannot end a JVM that has no handler yet. */
-    static ChildServer startIgnoringHangup(Path folder, String... flags) throws IOException {
-        return start(folder, List.of("sh", "-c", "trap '' HUP; exec \"$@\"", "sh"), flags);
+    static ChildServer startIgnoringHangup(Path folder, String... flags) throws IOException, InterruptedException {
+        ChildServer server = start(folder, List.of("sh", "-c", "trap '' HUP; echo ignoring; exec \"$@\"", "sh"), flags);
+        server.awaitLine("ignoring"); // until then the signal would end the shell
+        return server;
     }
 
     private static ChildServer start(Path folder, List<String> prefix, String... flags) throws IOException {
@@ -152,6 +154,10 @@ final class ChildServer implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroyForcibly();
+        // Its folder is deleted next, and it writes there until it has ended.
+        process.destroyForcibly()
+                .onExit()
+                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .join();
     }
 }

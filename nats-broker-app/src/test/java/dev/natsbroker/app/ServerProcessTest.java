@@ -172,6 +172,7 @@ class ServerProcessTest {
         }
     }
 
+    /** The next line but for PING, which a client gets after two seconds. */
     private static String readLine(Socket client) throws IOException {
         StringBuilder line = new StringBuilder();
         int next = client.getInputStream().read();
@@ -180,7 +181,7 @@ class ServerProcessTest {
             line.append((char) next);
             next = client.getInputStream().read();
         }
-        return line.toString();
+        return line.toString().equals("PING\r") ? readLine(client) : line.toString();
     }
 
     @Test
