@@ -64,8 +64,8 @@ class ServerMetersTest {
         Await.until("a route", () -> gauge("connections", "route") == 1);
 
         // when
-        try (RawClient sender = RawClient.connect(first.port());
-                RawClient receiver = RawClient.connect(second.port())) {
+        try (RawClient sender = RawClient.connect(first.port()).answeringPings();
+                RawClient receiver = RawClient.connect(second.port()).answeringPings()) {
             sender.send("SUB answer 1\r\n").expectSilenceUntilPong();
             Await.until("the second server knows who listens", () -> knows(second, "answer"));
             receiver.send("SUB foo 1\r\nPUB answer 2\r\nhi\r\n").expectSilenceUntilPong();
