@@ -2,6 +2,7 @@ package dev.natsbroker.broker.cluster;
 
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.transport.PeerTls;
+import dev.natsbroker.broker.transport.SocketListener;
 import dev.natsbroker.broker.transport.TlsGate;
 import dev.natsbroker.broker.transport.TlsSetup;
 import io.netty.channel.Channel;
@@ -67,6 +68,7 @@ public final class PeerSocket {
     }
 
     private void attach(PeerConnection connection) {
+        SocketListener.keepReadBuffers(channel); // larger reads than Netty's default
         channel.pipeline().addFirst(HANDLER, connection);
     }
 }
