@@ -1,8 +1,6 @@
 package dev.natsbroker.broker.text;
 
-import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.Map;
 
@@ -17,15 +15,8 @@ public final class GoDuration {
     private static final long MINUTE = 60 * SECOND;
     private static final long HOUR = 60 * MINUTE;
 
-    private static final Map<String, BigDecimal> NANOS_BY_UNIT = Map.of(
-            "ns", BigDecimal.ONE,
-            "us", BigDecimal.valueOf(1_000),
-            "µs", BigDecimal.valueOf(1_000),
-            "μs", BigDecimal.valueOf(1_000),
-            "ms", BigDecimal.valueOf(1_000_000),
-            "s", BigDecimal.valueOf(1_000_000_000L),
-            "m", BigDecimal.valueOf(60_000_000_000L),
-            "h", BigDecimal.valueOf(3_600_000_000_000L));
+    private static final Map<String, Long> NANOS_BY_UNIT =
+            Map.of("ns", 1L, "us", MICRO, "µs", MICRO, "μs", MICRO, "ms", MILLI, "s", SECOND, "m", MINUTE, "h", HOUR);
     private static final BigInteger MAX_NANOS = BigInteger.valueOf(Long.MAX_VALUE);
 
     private final String text;
@@ -131,16 +122,16 @@ public final class GoDuration {
         if (unit.isEmpty()) {
             throw new IllegalArgumentException("time: missing unit in duration " + GoQuote.quote(text));
         }
-        BigDecimal nanos = NANOS_BY_UNIT.get(unit);
+        Long nanos = NANOS_BY_UNIT.get(unit);
         if (nanos == null) {
             throw new IllegalArgumentException(
                     "time: unknown unit " + GoQuote.quote(unit) + " in duration " + GoQuote.quote(text));
         }
-        String decimal = (number.startsWith(".") ? "0" : "") + number + (number.endsWith(".") ? "0" : "");
-        return new BigDecimal(decimal)
-                .multiply(nanos)
-                .setScale(0, RoundingMode.DOWN)
-                .toBigInteger();
+        // Not by BigDecimal, whose initialisation costs a start 10 ms.
+        int decimals = number.contains(".") ? number.length() - 1 - number.indexOf('.') : 0;
+        return new BigInteger(number.replace(".", ""))
+                .multiply(BigInteger.valueOf(nanos))
+                .divide(BigInteger.TEN.pow(decimals));
     }
 
     private void skipDigits() {
