@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
@@ -14,11 +16,12 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** A server of the cluster takes the first connection of the pool, and turns away the second one. */
+/** A server of the cluster takes the first connection of the pool, and nothing comes of the second one. */
 class RefusedRouteTest {
     private static final String INFO = "INFO {\"server_id\":\"N" + "B".repeat(55)
             + "\",\"server_name\":\"B\",\"version\":\"2.15.1\",\"proto\":3,\"host\":\"127.0.0.1\",\"port\":1,"
@@ -69,6 +72,23 @@ class RefusedRouteTest {
 
             Await.until("another attempt", third::isDone);
             third.join().close();
+        }
+    }
+
+    @Test
+    void shouldNotTakeAConnectionThatOpensAfterItsRouteWasRemoved() {
+        clock.advance(SECOND);
+        try (RawClient first = accept()) {
+            first.send(INFO).readUntil("PING");
+            first.send("PONG\r\n");
+            try (RawClient second = accept()) {
+                server.reload(server.options().toBuilder()
+                        .cluster(cluster -> cluster.routes(List.of()))
+                        .build());
+                first.readUntilClosed();
+
+                assertThat(second.send(INFO).readUntilClosed()).doesNotContain("PING");
+            }
         }
     }
 }

@@ -55,7 +55,7 @@ public final class Routes {
     private final RouteEvents events;
     private volatile RouteSettings settings;
     private final Map<String, ClusterPeer> peers = new LinkedHashMap<>();
-    private final List<RouteDialer> dialers = new ArrayList<>();
+    private final RouteDialers dialers = new RouteDialers(this);
     private volatile ClusterName name;
     private final AtomicReference<PeerInfo> info;
     private volatile List<Route> open = List.of();
@@ -183,7 +183,11 @@ public final class Routes {
     /** Takes {@code route} to the server that has said {@code said}, unless something speaks against it, which is returned. */
     @Nullable
     RouteRefusal register(Route route, PeerInfo said) {
-        noteWho(route, said.serverId());
+        if (dialers.isRemoved(route.request())) {
+            return RouteRefusal.silent("The configuration no longer names this route", CloseReason.ROUTE_REMOVED);
+        }
+        dialers.matching(dialer -> dialer.request() == route.request())
+                .forEach(dialer -> dialer.found(said.serverId()));
         RouteRefusal refusal = isStopped
                 ? RouteRefusal.silent("This server stops", CloseReason.SERVER_SHUTDOWN)
                 : RouteChecks.refusal(introduction(), said, settings);
@@ -215,12 +219,6 @@ public final class Routes {
         }
         publishOpen();
         return null;
-    }
-
-    private void noteWho(Route route, String serverId) {
-        dialers.stream()
-                .filter(dialer -> dialer.request() == route.request())
-                .forEach(dialer -> dialer.found(serverId));
     }
 
     /**
@@ -300,10 +298,10 @@ public final class Routes {
             openNext(route.request(), peer, Dialer::restart); // its accounts have no other way
         }
         boolean isSelf = reason == CloseReason.DUPLICATE_SERVER_NAME;
-        dialers.stream()
-                .filter(dialer -> dialer.request() == route.request() || (peer != null && dialer.isFor(peer.id())))
-                .filter(dialer -> !isSelf)
-                .forEach(dialer -> dialer.dialer().restart());
+        if (!isSelf) {
+            dialers.matching(dialer -> dialer.request() == route.request() || (peer != null && dialer.isFor(peer.id())))
+                    .forEach(dialer -> dialer.dialer().restart());
+        }
     }
 
     /** Nothing came of a connection of a pool: asks for it again after a pause, because its accounts have no other way. */
@@ -317,11 +315,10 @@ public final class Routes {
 
     /** Looks for a server that was lost and that the configuration does not name: it may have been the network. */
     private void lookFor(ClusterPeer lost, Route route) {
-        boolean isKnown = dialers.stream().anyMatch(dialer -> dialer.isFor(lost.id()));
+        boolean isKnown = !dialers.matching(dialer -> dialer.isFor(lost.id())).isEmpty();
         if (!isStopped && !isKnown && !lost.isLeaving()) {
             PeerInfo told = lost.info().with("ip", Gossip.addressOf(route, lost.info()));
-            add(Gossip.request(told, settings.options().login()), lost.id(), settings.implicitAttempts())
-                    .dialer()
+            dialers.add(Gossip.request(told, settings.options().login()), lost.id(), settings.implicitAttempts())
                     .start(route.request() == null ? OTHERS_TURN_NANOS : 0);
         }
     }
@@ -341,16 +338,7 @@ public final class Routes {
                 && !said.serverId().equals(settings.info().serverId())
                 && !peers.containsKey(said.serverId())) {
             RouteRequest request = Gossip.request(said, settings.options().login());
-            List<RouteDialer> known = dialers.stream()
-                    .filter(dialer ->
-                            dialer.isFor(said.serverId()) || dialer.request().isTo(request))
-                    .toList();
-            known.forEach(dialer -> dialer.dialer().hurry());
-            if (known.isEmpty()) {
-                add(request, said.serverId(), settings.implicitAttempts())
-                        .dialer()
-                        .start(0);
-            }
+            dialers.heardOf(request, said.serverId(), settings.implicitAttempts());
         }
     }
 
@@ -373,21 +361,13 @@ public final class Routes {
 
     /** Connects to the servers that the configuration names. */
     void start(Collection<RouteRequest> configured) {
-        owner.run(() -> configured.forEach(
-                request -> add(request, null, Integer.MAX_VALUE).dialer().start(0)));
+        owner.run(() -> dialers.addConfigured(configured));
     }
 
     /** Ends the pauses before the next attempts to reach the servers that the configuration names. Any thread. */
     public void connectNow() {
-        owner.run(() -> List.copyOf(dialers).stream()
-                .filter(dialer -> dialer.request().isConfigured())
+        owner.run(() -> dialers.matching(dialer -> dialer.request().isConfigured())
                 .forEach(dialer -> dialer.dialer().hurry()));
-    }
-
-    private RouteDialer add(RouteRequest request, @Nullable String serverId, int attemptsMax) {
-        RouteDialer added = new RouteDialer(this, request, serverId, attemptsMax);
-        dialers.add(added);
-        return added;
     }
 
     Dialer dialer(RouteDialer target) {
@@ -416,16 +396,8 @@ public final class Routes {
         settings = changed;
         info.updateAndGet(said -> said.withChangesOf(before.info(), changed.info()));
         owner.run(() -> {
-            List<RouteDialer> gone = dialers.stream()
-                    .filter(dialer -> dialer.request().isConfigured() && !configured.contains(dialer.request()))
-                    .toList();
-            gone.forEach(this::disconnect);
-            configured.stream()
-                    .filter(request -> dialers.stream()
-                            .noneMatch(dialer -> dialer.request().equals(request)))
-                    .toList()
-                    .forEach(request ->
-                            add(request, null, Integer.MAX_VALUE).dialer().start(0));
+            dialers.retainConfigured(configured).forEach(this::disconnect);
+            dialers.addConfigured(configured);
             if (changed.changesRightsOf(before)) {
                 open.forEach(route -> route.connection().requestClose(CloseReason.AUTHENTICATION_EXPIRED));
             }
@@ -433,8 +405,6 @@ public final class Routes {
     }
 
     private void disconnect(RouteDialer dialer) {
-        dialer.dialer().stop();
-        dialers.remove(dialer);
         peers.values().stream()
                 .filter(peer -> dialer.isFor(peer.id()))
                 .flatMap(peer -> List.copyOf(peer.routes()).stream())
@@ -470,7 +440,7 @@ public final class Routes {
     public void stop() {
         owner.run(() -> {
             isStopped = true;
-            dialers.forEach(dialer -> dialer.dialer().stop());
+            dialers.stop();
             open.forEach(route -> route.connection().requestClose(CloseReason.SERVER_SHUTDOWN));
         });
     }
