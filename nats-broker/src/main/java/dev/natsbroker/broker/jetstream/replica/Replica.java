@@ -11,10 +11,11 @@ import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -297,12 +298,12 @@ public final class Replica {
     /** The leader first: it is sure to have the log that follows its checkpoint. */
     private List<String> others() {
         GroupStatus known = log().status();
-        return (known.voters().isEmpty() ? founders : known.voters())
-                .stream()
-                        .filter(server -> !server.equals(context.self()))
-                        .sorted(Comparator.comparing((String server) -> !server.equals(known.leader()))
-                                .thenComparing(server -> server))
-                        .toList();
+        Set<String> servers = new LinkedHashSet<>();
+        // A newcomer knows no voters yet, and all founders may have been replaced.
+        Optional.ofNullable(known.leader()).ifPresent(servers::add);
+        servers.addAll(known.voters().isEmpty() ? founders : new TreeSet<>(known.voters()));
+        servers.remove(context.self());
+        return List.copyOf(servers);
     }
 
     private CompletableFuture<Void> install(Manifest manifest) {

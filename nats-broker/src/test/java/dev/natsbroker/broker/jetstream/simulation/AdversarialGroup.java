@@ -278,7 +278,7 @@ final class AdversarialGroup {
                     term,
                     leader != null && reaches(this, leader) ? leader.server.name : null,
                     known,
-                    Set.copyOf(voters),
+                    stored.last < 0 ? Set.of() : Set.copyOf(voters), // a member learns them from its log
                     followers,
                     null);
         }
