@@ -20,7 +20,7 @@ import java.util.concurrent.Executors;
 final class TrainingLoad {
     private static final int BLOCK_MESSAGES = 256;
     private static final int WINDOW = 64;
-    private static final int REQUEST_ROUNDS = 2_000;
+    private static final int REQUEST_ROUNDS = 1_000;
 
     private final InetSocketAddress publishers;
     private final InetSocketAddress subscribers;
@@ -37,7 +37,9 @@ final class TrainingLoad {
         try {
             publish("load.nobody", 16, 8_000, List.of(), receivers);
             publish("load.nobody", 128, 8_000, List.of(), receivers);
-            publish("load.one", 128, 4_000, List.of(""), receivers);
+            publish("one", 16, 100, List.of(""), receivers);
+publish("load.of.a.longer.subject.than.most", 16, 100, List.of(""), receivers);
+publish("load.1", 128, 4_000, List.of(""), receivers);
             publish("load.large", 4096, 200, List.of(""), receivers);
             publish("load.many", 128, 800, List.of("", "", "", "", "", "", "", ""), receivers);
             publish("load.queue", 128, 2_000, List.of("workers "), receivers);
@@ -62,6 +64,7 @@ final class TrainingLoad {
             }
             awaitInterest();
             byte[] block = block("PUB " + subject + " " + size + "\r\n" + "x".repeat(size) + "\r\n", BLOCK_MESSAGES);
+block[0] = 'p'; // not every control line is like the one before
             for (int i = 0; i < blocks; i++) {
                 publisher.getOutputStream().write(block);
             }
@@ -74,14 +77,14 @@ final class TrainingLoad {
         }
     }
 
-    /** Requests in windows, answered by a responder that answers every request that it has read. */
+    /** Requests in windows, each in a packet of its own, answered by a responder that answers every request that it has read. */
     private void request(ExecutorService receivers) throws IOException {
-        String delivery = "MSG load.service 1 load.inbox 2\r\nhi\r\n";
-        String answer = "MSG load.inbox 1 2\r\nok\r\n";
-        byte[] requests = block("PUB load.service load.inbox 2\r\nhi\r\n", WINDOW);
-        byte[] answers = block("PUB load.inbox 2\r\nok\r\n", WINDOW);
+        String delivery = "MSG load.service 1 _INBOX.load 2\r\nhi\r\n";
+        String answer = "MSG _INBOX.load 1 2\r\nok\r\n";
+        byte[] request = block("PUB load.service _INBOX.load 2\r\nhi\r\n", 1);
+        byte[] answers = block("PUB _INBOX.load 2\r\nok\r\n", WINDOW);
         try (Socket responder = connect(subscribers, "SUB load.service 1\r\n");
-                Socket requester = connect(publishers, "SUB load.inbox 1\r\n")) {
+                Socket requester = connect(publishers, "SUB _INBOX.load 1\r\n")) {
             awaitInterest();
             CompletableFuture<Void> responding = CompletableFuture.runAsync(
                     () -> {
@@ -92,7 +95,7 @@ final class TrainingLoad {
                     },
                     receivers);
             for (int i = 0; i < REQUEST_ROUNDS; i++) {
-                write(requester, requests);
+                for (int sent = 0; sent < WINDOW; sent++) { write(requester, request); }
                 skip(requester, (long) answer.length() * WINDOW);
             }
             responding.join();

@@ -33,6 +33,7 @@ public final class TrainingRun {
             max_payload: 1MB
             write_deadline: "30s"
             jetstream {}
+            authorization { timeout: 30 }
             accounts {
               APP { jetstream: enabled, users: [{ user: app, password: app }] }
               SYS { users: [{ user: sys, password: sys, permissions: { publish: { deny: [">"] } } }] }

@@ -23,7 +23,10 @@ final class TrainingStreams {
     private static final int PIPELINED = 448;
 
     private static final int ROUNDS = 800;
-    private static final int BATCH = 200;
+    /** So many that the tables of subjects grow. */
+private static final int KEYS = 20_000;
+
+private static final int BATCH = 200;
     private static final int ACKED_AT_ONCE = 25;
     private static final String INBOX = "train.inbox";
 
@@ -46,10 +49,10 @@ final class TrainingStreams {
             client.publish("files", ROUNDS / 40, 16_384, 1, PIPELINED);
             client.publish("files", ROUNDS, 1024, 1, PIPELINED);
             client.publishWithIds("files", ROUNDS / 2, PIPELINED);
-            client.publish("files", ROUNDS, 128, 1000, PIPELINED / 2);
+            client.publish("files", ROUNDS, 128, KEYS, PIPELINED / 2);
             client.pull("FILES", ROUNDS);
             client.pull("MEMORY", ROUNDS / 4);
-            client.get("FILES", ROUNDS / 2, 1000);
+            client.get("FILES", ROUNDS / 2, KEYS);
             client.ask("$JS.API.STREAM.INFO.FILES", "");
             client.ask("$JS.API.STREAM.PURGE.FILES", "{\"keep\":100}");
             client.ask("$JS.API.STREAM.DELETE.MEMORY", "");
