@@ -253,7 +253,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
     public void countReceived(int bytes) {
         inMessages++;
         inBytes += bytes;
-        loop.counters().received(bytes);
+        loop.counters().received(1, bytes);
     }
 
     /** The other server has answered a PING. */

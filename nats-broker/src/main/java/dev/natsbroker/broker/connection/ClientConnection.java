@@ -202,11 +202,10 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    /** Counts one message of this client with {@code bytes} of headers and payload. */
-    void countPublished(int bytes) {
-        inMessages++;
+    /** Counts messages of this client, with {@code bytes} of headers and payload in all. */
+    void countPublished(int messages, long bytes) { inMessages += messages;
         inBytes += bytes;
-        loop.counters().received(bytes);
+        loop.counters().received(messages, bytes);
     }
 
     // ---- bytes out ----
@@ -220,7 +219,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
         if (!link.hasRoom(target, batch)) {
             return false;
         }
-        long number = subscription.countDelivery();
+        long number = subscription.countDelivery(batch == loop.batch());
         if (number < 0) {
             return false;
         }
@@ -331,7 +330,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
         }
         closeReason = reason;
         clients.debug(this, "Client connection closed: " + reason.text());
-        clients.close(this, reason);
+        session.countPublished();
+clients.close(this, reason);
         session.end();
         inbound.discard();
         reader.discard();

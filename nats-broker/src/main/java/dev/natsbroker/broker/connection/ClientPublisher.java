@@ -53,7 +53,7 @@ final class ClientPublisher implements MessageOrigin {
     }
 
     void publish(Message message) {
-        connection.countPublished(message.bodyLength());
+        
         message.origin(this);
         RouteCache routes = login.routes();
         if (Tracing.isAskedFor(message, routes)) {

@@ -34,7 +34,9 @@ final class ClientReader implements Inbound.Reader {
         return connection.isClosing();
     }
 
-    @Override
+    @Override public boolean allowsCoalescing() { return true; }
+
+@Override
     public void stalled(long nanos) {
         connection.countStall(nanos);
     }

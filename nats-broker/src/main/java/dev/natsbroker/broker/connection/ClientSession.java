@@ -42,6 +42,8 @@ final class ClientSession implements ClientOperations {
     private boolean pinged;
 
     private boolean activeInRead;
+private int publishedInRead;
+private long bytesInRead;
     /** Whether a subscription was ended since the last PING, while other loops may have messages for it on the way. */
     private boolean unsubscribed;
 
@@ -159,8 +161,9 @@ final class ClientSession implements ClientOperations {
 
     @Override
     public void onPublish(Message message) {
-        activeInRead = true;
-        trace.published(message);
+        publishedInRead++;
+bytesInRead += message.bodyLength();
+trace.published(message);
         publisher.publish(message);
     }
 
@@ -308,11 +311,16 @@ final class ClientSession implements ClientOperations {
 
     /** Called once after the operations of a read. */
     void endOfRead() {
-        if (activeInRead) {
-            activeInRead = false;
-            liveness.active();
-        }
-    }
+        if (activeInRead || publishedInRead > 0) { activeInRead = false; liveness.active(); }
+countPublished();
+}
+
+/** Adds the messages of this read to the figures, all at once. */
+void countPublished() {
+connection.countPublished(publishedInRead, bytesInRead);
+publishedInRead = 0;
+bytesInRead = 0;
+}
 
     // ---- what deliveries ask, from publishers' threads ----
 

@@ -1,5 +1,8 @@
 package dev.natsbroker.broker.link;
 
+import java.nio.ByteOrder;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import dev.natsbroker.broker.message.Digits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -12,12 +15,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Chunk {
     /** The first chunk of a batch is small, because many receivers get just one message. */
-    private static final int SMALL_CAPACITY = 2 << 10;
+static final int SMALL_CAPACITY = 2 << 10;
 
-    private static final int MEDIUM_CAPACITY = 16 << 10;
-    private static final int LARGE_CAPACITY = 64 << 10;
+static final int MEDIUM_CAPACITY = 16 << 10;
+static final int LARGE_CAPACITY = 64 << 10;
 
-    private final ByteBuf buffer;
+    
+
+private final ByteBuf buffer;
     /** The same memory: bulk puts at a position cost less here than through the buffer. */
     private final ByteBuffer view;
 
@@ -28,15 +33,18 @@ public final class Chunk {
 
     private Chunk(ByteBuf buffer) {
         this.buffer = buffer;
-        this.view = buffer.internalNioBuffer(0, buffer.capacity());
+        this.view = buffer.nioBuffer(0, buffer.capacity());
     }
 
-    /** A chunk with room for {@code needed} bytes, and for more to come unless it is the {@code first} of its batch. */
-    static Chunk allocate(ByteBufAllocator allocator, int needed, boolean first) {
-        int capacity = !first || needed > MEDIUM_CAPACITY
+    /** Room for {@code needed} bytes, and for more to come unless the chunk is the {@code first} of its batch. */
+static int capacityFor(int needed, boolean first) {
+return !first || needed > MEDIUM_CAPACITY
                 ? Math.max(needed, LARGE_CAPACITY)
                 : needed <= SMALL_CAPACITY ? SMALL_CAPACITY : MEDIUM_CAPACITY;
-        return new Chunk(allocator.directBuffer(capacity, capacity));
+        }
+
+static Chunk allocate(ByteBufAllocator allocator, int capacity) {
+return new Chunk(allocator.directBuffer(capacity, capacity));
     }
 
     int room() {
@@ -64,7 +72,9 @@ public final class Chunk {
         length += count;
     }
 
-    /** Appends one ASCII character. */
+    
+
+/** Appends one ASCII character. */
     public void put(char c) {
         view.put(length++, (byte) c);
     }
@@ -91,7 +101,20 @@ public final class Chunk {
         return buffer.writerIndex(length);
     }
 
-    /** Frees the memory of these chunks. */
+    /** The same, but the chunk keeps a share of the memory: it has to be reclaimed or released. */
+ByteBuf lend() {
+return take().retain();
+}
+
+/** Makes a lent chunk empty, unless somebody still holds its bytes. */
+boolean reclaim() {
+if (buffer.refCnt() > 1) { return false; }
+buffer.clear();
+length = 0;
+return true;
+}
+
+/** Frees the memory of these chunks. */
     static void release(@Nullable Chunk chunks) {
         for (Chunk chunk = chunks; chunk != null; chunk = chunk.next) {
             chunk.buffer.release();

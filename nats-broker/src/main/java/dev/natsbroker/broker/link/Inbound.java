@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.link;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.unix.UnixChannel;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,10 @@ public final class Inbound {
         /** Whether the connection ends, so that what comes no longer counts. */
         boolean isClosing();
 
-        /** The peer pauses for the sake of its receivers. */
+        /** Whether reads may be {@linkplain ReadCoalescing coalesced}. Not those of servers: each hop would add its pause. */
+default boolean allowsCoalescing() { return false; }
+
+/** The peer pauses for the sake of its receivers. */
         void stalled(long nanos);
 
         /** The peer has sent everything, and all of it was decoded. */
@@ -35,6 +39,8 @@ public final class Inbound {
     private final OutboundLink link;
     private final Reader reader;
     private final LoopContext loop;
+/** On real time, as packets are: a test's clock may stand still. */
+private final ReadCoalescing coalescing = new ReadCoalescing(System.nanoTime());
     /** Bytes after an operation that waits for a decision; decoded when it is there. */
     private byte @Nullable [] heldBytes;
 
@@ -50,13 +56,19 @@ public final class Inbound {
 
     /** Decodes what was read, then serves the receivers of it. */
     public void read(ByteBuf buffer) {
+int size = buffer.readableBytes();
         while (buffer.isReadable() && !reader.isClosing()) {
             byte[] bytes = loop.readBytes();
             int length = Math.min(buffer.readableBytes(), bytes.length);
             buffer.readBytes(bytes, 0, length);
-            decode(bytes, length);
-        }
-    }
+            decode(bytes, length); }
+if (reader.allowsCoalescing() && coalescing.countRead(size, System.nanoTime()) && mayPauseBriefly()) { stall(ReadCoalescing.PAUSE_NANOS); }
+}
+
+/** Only the native transports wait for less than a millisecond. */
+private boolean mayPauseBriefly() {
+return link.limits().stallFastProducers() && link.context().channel() instanceof UnixChannel;
+}
 
     private void decode(byte[] bytes, int length) {
         if (heldBytes != null) {

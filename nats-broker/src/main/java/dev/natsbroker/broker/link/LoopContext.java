@@ -31,7 +31,8 @@ public final class LoopContext implements LaneHost {
     private final LoopContext[] siblings;
     private final byte[] readBytes = new byte[READ_SIZE];
     private final ByteBufAllocator allocator = ByteBufAllocator.DEFAULT;
-    private final LoopCounters counters = new LoopCounters();
+    private final SpareChunks spareChunks = new SpareChunks(allocator);
+private final LoopCounters counters = new LoopCounters();
     private final PublishingThreads publishingThreads;
     private final HandOver handOver;
     private final Router router;
@@ -153,9 +154,10 @@ public final class LoopContext implements LaneHost {
         }
     }
 
-    /** Frees what other loops handed over to this one after its thread had ended. */
+    /** Frees what the loop still holds after its thread has ended. */
     public void discard() {
         handOver.discard();
+spareChunks.discard();
     }
 
     /** The loop itself. */
@@ -193,7 +195,9 @@ public final class LoopContext implements LaneHost {
         return router;
     }
 
-    OutboundMemory outboundMemory() {
+    SpareChunks spareChunks() { return spareChunks; }
+
+OutboundMemory outboundMemory() {
         return outboundMemory;
     }
 

@@ -10,9 +10,9 @@ public final class LoopCounters {
     long outMessages;
     long outBytes;
 
-    /** Counts a message from a client with {@code bytes} of headers and payload. */
-    public void received(int bytes) {
-        inMessages++;
+    /** Counts messages of a peer, with {@code bytes} of headers and payload in all. */
+public void received(int messages, long bytes) {
+inMessages += messages;
         inBytes += bytes;
     }
 

@@ -37,7 +37,7 @@ public final class OutboundLink implements BatchedOutput {
         this.loop = loop;
         this.limits = limits;
         this.queue = new OutboundQueue(this, loop);
-        this.staged = loop.newStaging();
+        this.staged = new Staging(loop.spareChunks()::take);
         this.remote = new PublisherPlaces<>(loop::newStaging);
         this.backlog = new Backlog(this, owner, queue);
     }

@@ -58,14 +58,17 @@ final class OutboundQueue {
     /** Writes as much as the socket takes. */
     void flush(ChannelHandlerContext context) {
         Channel channel = context.channel();
-        boolean written = false;
-        for (Chunk chunk = first; chunk != null && channel.isWritable(); chunk = first) {
-            writeFirst(context, chunk);
-            written = true;
-        }
-        if (written) {
-            context.flush();
-        }
+        Chunk written = null;
+for (Chunk chunk = first; chunk != null && channel.isWritable(); chunk = first) {
+removeFirst(chunk);
+chunk.next = written;
+written = chunk;
+context.write(chunk.lend(), context.voidPromise());
+}
+if (written != null) {
+context.flush();
+loop.spareChunks().takeBack(written);
+}
         updatePending(channel);
     }
 
@@ -78,19 +81,19 @@ final class OutboundQueue {
     void flushAll(ChannelHandlerContext context) {
         context.channel().config().setWriteSpinCount(Integer.MAX_VALUE);
         for (Chunk chunk = first; chunk != null; chunk = first) {
-            writeFirst(context, chunk);
+            removeFirst(chunk);
+context.write(chunk.take(), context.voidPromise());
         }
         context.flush();
         updatePending(context.channel());
     }
 
-    private void writeFirst(ChannelHandlerContext context, Chunk chunk) {
+    private void removeFirst(Chunk chunk) {
         first = chunk.next;
         last = first == null ? null : last;
         queuedBytes -= chunk.length();
         queuedCapacity -= chunk.capacity();
         handedBytes += chunk.length();
-        context.write(chunk.take(), context.voidPromise());
     }
 
     private void updatePending(Channel channel) {

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.link;
 
+import java.util.function.IntFunction;
 import io.netty.buffer.ByteBufAllocator;
 import org.jspecify.annotations.Nullable;
 
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * fills it.
  */
 public final class Staging {
-    private final ByteBufAllocator allocator;
+    private final IntFunction<Chunk> chunkOfCapacity;
     private @Nullable Chunk first;
     private @Nullable Chunk last;
     private long bytes;
@@ -17,8 +18,9 @@ public final class Staging {
 
     /** An empty one. */
     public Staging(ByteBufAllocator allocator) {
-        this.allocator = allocator;
-    }
+        this(capacity -> Chunk.allocate(allocator, capacity)); }
+
+Staging(IntFunction<Chunk> chunkOfCapacity) { this.chunkOfCapacity = chunkOfCapacity; }
 
     /** Whether nothing was added since the last flush. */
     public boolean isEmpty() {
@@ -62,10 +64,12 @@ public final class Staging {
 
     private Chunk chunkFor(int needed) {
         Chunk chunk = last;
-        if (chunk != null && chunk.room() >= needed) {
-            return chunk;
-        }
-        Chunk added = Chunk.allocate(allocator, needed, chunk == null);
+        return chunk != null && chunk.room() >= needed ? chunk : addChunk(needed);
+}
+
+private Chunk addChunk(int needed) {
+Chunk chunk = last;
+Chunk added = chunkOfCapacity.apply(Chunk.capacityFor(needed, chunk == null));
         if (chunk == null) {
             first = added;
         } else {

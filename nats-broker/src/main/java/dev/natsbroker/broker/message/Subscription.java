@@ -35,6 +35,9 @@ public final class Subscription {
     @SuppressWarnings("UnusedVariable") // through DELIVERED
     private long delivered;
 
+/** Deliveries by the receiver's own thread, which need no atomic operation while there is no limit. */
+private long deliveredByOwner;
+
     /** An interest of {@code sink} in {@code subject}, as a member of {@code queue} if given, named {@code sid} by the client. */
     public Subscription(MessageSink sink, byte[] subject, byte @Nullable [] queue, byte[] sid) {
         this(sink, subject, queue, sid, null);
@@ -101,9 +104,9 @@ public final class Subscription {
         closed = true;
     }
 
-    /** How many messages were delivered since SUB. */
+    /** How many messages were delivered since SUB. Other threads than the receiver's see a recent value. */
     public long delivered() {
-        return (long) DELIVERED.getOpaque(this);
+        return (long) DELIVERED.getOpaque(this) + deliveredByOwner;
     }
 
     /** The number of messages after which it ends, 0 for no limit. */
@@ -113,16 +116,23 @@ public final class Subscription {
 
     /** Sets the number of messages, counted from SUB, after which it ends; 0 for no limit. */
     public void deliveredMax(long max) {
-        this.deliveredMax = max;
+        long own = deliveredByOwner;
+deliveredByOwner = 0;
+DELIVERED.getAndAdd(this, own);
+this.deliveredMax = max;
     }
 
     /**
      * Counts one delivery.
      *
-     * @return the number of this delivery, or -1 if the limit was reached before
+     * @param byOwner whether the calling thread is the receiver's
+     * @return a positive number, which is that of this delivery if there is a limit; -1 if the limit was reached before
      */
-    public long countDelivery() {
-        long max = deliveredMax;
+public long countDelivery(boolean byOwner) {
+long max = deliveredMax;
+if (byOwner && max == 0) {
+return ++deliveredByOwner;
+}
         long number = (long) DELIVERED.getAndAdd(this, 1L) + 1;
         if (max > 0 && number > max) {
             DELIVERED.getAndAdd(this, -1L);

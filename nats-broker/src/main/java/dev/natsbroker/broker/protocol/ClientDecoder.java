@@ -19,8 +19,7 @@ public final class ClientDecoder extends OperationDecoder<ClientOperations> {
         if (first == 'p') {
             int next = common.decode(bytes, at, to, client.maxControlLine(), client.maxPayload());
             if (next != CommonPublish.NOT_COMMON) {
-                client.onPublish(common.message());
-                return next;
+                return publishBurst(client, bytes, next, to);
             }
         }
         return switch (first) {
@@ -36,7 +35,19 @@ public final class ClientDecoder extends OperationDecoder<ClientOperations> {
         };
     }
 
-    private int decodeP(ClientOperations client, byte[] bytes, int at, int to) {
+    /** Publishes the common message that ends at {@code firstEnd}, and those that repeat its control line. */
+private int publishBurst(ClientOperations client, byte[] bytes, int firstEnd, int to) {
+int end;
+int next = firstEnd;
+do {
+end = next;
+client.onPublish(common.message());
+next = common.decodeRepeated(bytes, end, to);
+} while (next != CommonPublish.NOT_COMMON && client.isDecoding());
+return end;
+}
+
+private int decodeP(ClientOperations client, byte[] bytes, int at, int to) {
         if (at + 1 == to) {
             return INCOMPLETE;
         }

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.protocol;
 
+import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.message.Message;
 
 /**
@@ -16,6 +17,12 @@ final class CommonPublish {
 
     private final Message message = new Message();
     private int size;
+private int lineStart;
+/** With its CRLF. */
+private int lineLength;
+
+private int subjectLength;
+private int replyLength;
 
     /** The message of the last successful call. */
     Message message() {
@@ -31,16 +38,15 @@ final class CommonPublish {
                 || bytes[at + 3] != ' ') {
             return NOT_COMMON;
         }
-        int subjectEnd = tokenEnd(bytes, subjectStart, to);
+        int subjectEnd = Words.tokenEnd(bytes, subjectStart, to);
         if (subjectEnd == to || subjectEnd == subjectStart || bytes[subjectEnd] != ' ') {
             return NOT_COMMON;
         }
         int second = subjectEnd + 1;
-        int replyStart = 0;
-        int replyLength = 0;
+        replyLength = 0;
         int lineEnd = sizeEnd(bytes, second, to);
         if (lineEnd == NOT_COMMON) {
-            int replyEnd = tokenEnd(bytes, second, to);
+            int replyEnd = Words.tokenEnd(bytes, second, to);
             if (replyEnd == to || replyEnd == second || bytes[replyEnd] != ' ') {
                 return NOT_COMMON;
             }
@@ -48,31 +54,35 @@ final class CommonPublish {
             if (lineEnd == NOT_COMMON) {
                 return NOT_COMMON;
             }
-            replyStart = second;
+            
             replyLength = replyEnd - second;
         }
-        int payloadEnd = lineEnd + 2 + size;
-        if (lineEnd - subjectStart > controlLineMax
-                || size > payloadMax
-                || payloadEnd + 2 > to
-                || bytes[payloadEnd] != '\r'
-                || bytes[payloadEnd + 1] != '\n') {
-            return NOT_COMMON;
-        }
-        message.point(bytes, subjectStart, subjectEnd - subjectStart, replyStart, replyLength);
-        message.body(lineEnd + 2, 0, size);
+        if (lineEnd - subjectStart > controlLineMax || size > payloadMax) { return NOT_COMMON; }
+lineStart = at;
+lineLength = lineEnd + 2 - at;
+subjectLength = subjectEnd - subjectStart;
+return show(bytes, at, to);
+}
+
+/**
+     * The same for a message that follows the decoded one in these bytes, if it has the same control line: a burst often has one subject and
+     * one size, and comparing a line costs less than reading it.
+     */
+int decodeRepeated(byte[] bytes, int at, int to) {
+return to - at > lineLength && Subjects.equal(bytes, lineStart, bytes, at, lineLength) ? show(bytes, at, to) : NOT_COMMON;
+}
+
+private int show(byte[] bytes, int at, int to) {
+int payloadEnd = at + lineLength + size;
+if (payloadEnd + 2 > to || bytes[payloadEnd] != '\r' || bytes[payloadEnd + 1] != '\n') { return NOT_COMMON; }
+int second = at + VERB_LENGTH + subjectLength + 1;
+message.point(bytes, at + VERB_LENGTH, subjectLength, second, replyLength);
+message.body(at + lineLength, 0, size);
         message.tail(bytes, second, payloadEnd + 2 - second);
         return payloadEnd + 2;
     }
 
-    /** The position of the first blank or control byte. */
-    private static int tokenEnd(byte[] bytes, int from, int to) {
-        int i = from;
-        while (i < to && (bytes[i] & 0xFF) > ' ') {
-            i++;
-        }
-        return i;
-    }
+    
 
     /** Reads one to nine digits up to CRLF into {@link #size}; returns the position of the CR. */
     private int sizeEnd(byte[] bytes, int from, int to) {

@@ -97,7 +97,8 @@ public final class Router {
     public int publish(Message message, RouteCache routes, MessageSource source) {
         Route route = routes.find(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
         Matches<Subscription> matches = route.matches();
-        if (!route.isLocal() || source.queues() != null || source == MessageSource.SERVICE_IMPORT) {
+        
+if (!route.isLocal() || source == MessageSource.SERVICE_IMPORT) {
             return wide.deliver(message, matches, source, null);
         }
         MessageSink skipped = source.skipped();
@@ -109,7 +110,7 @@ public final class Router {
             batch.flushIfWide();
         }
         for (int g = 0, n = matches.groupCount(); g < n; g++) {
-            if (offerToGroup(message, matches, g, skipped)) {
+            if (source.isFor(matches.queue(g)) && offerToGroup(message, matches, g, skipped)) {
                 taken++;
             }
         }

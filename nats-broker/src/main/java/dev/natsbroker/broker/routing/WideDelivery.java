@@ -67,9 +67,9 @@ final class WideDelivery {
             offerPlain(message, matches.plain(i), source);
             batch.flushIfWide();
         }
-        QueueNames wanted = source.queues();
+        
         for (int g = 0, n = matches.groupCount(); g < n; g++) {
-            if (wanted == null || wanted.contains(matches.queue(g))) {
+            if (source.isFor(matches.queue(g))) {
                 offerToGroup(message, matches, g, source);
             }
         }
@@ -122,7 +122,12 @@ final class WideDelivery {
 
     /** Asks members until one takes the message, the nearest first; another server is not asked but always takes it. */
     private void offerToGroup(Message message, Matches<Subscription> matches, int group, MessageSource source) {
-        boolean isServed = false;
+        if (matches.groupSize(group) == 1) {
+Subscription only = matches.member(group, 0);
+if (distance(only, source) < OUT_OF_REACH) { offerMember(message, only, matches.queue(group)); }
+return;
+}
+boolean isServed = false;
         for (int distance = 0; distance < OUT_OF_REACH && !isServed; distance++) {
             int weight = weightAt(distance, matches, group, source);
             isServed = weight > 0 && offerAt(distance, weight, message, matches, group, source);

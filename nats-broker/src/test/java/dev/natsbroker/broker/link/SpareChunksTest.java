@@ -1,0 +1,38 @@
+package dev.natsbroker.broker.link;
+
+import io.netty.buffer.ByteBuf;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import io.netty.buffer.UnpooledByteBufAllocator;
+
+class SpareChunksTest {
+    private final SpareChunks spares = new SpareChunks(UnpooledByteBufAllocator.DEFAULT);
+    private final Chunk chunk = spares.take(Chunk.SMALL_CAPACITY);
+
+    @Test
+    void shouldUseAChunkAgainThatTheSocketHasSent() {
+        chunk.put('a');
+        chunk.lend().release();
+
+        spares.takeBack(chunk);
+
+        assertThat(spares.take(Chunk.SMALL_CAPACITY)).isSameAs(chunk);
+        assertThat(chunk.length()).isZero();
+        Chunk.release(chunk);
+    }
+
+    @Test
+    void shouldLeaveAChunkToTheSocketThatStillHoldsIt() {
+        chunk.put('a');
+        ByteBuf unsent = chunk.lend();
+
+        spares.takeBack(chunk);
+        Chunk next = spares.take(Chunk.SMALL_CAPACITY);
+        next.put('b');
+
+        assertThat(unsent.toString(StandardCharsets.US_ASCII)).isEqualTo("a");
+        assertThat(unsent.release()).isTrue();
+        Chunk.release(next);
+    }
+}
