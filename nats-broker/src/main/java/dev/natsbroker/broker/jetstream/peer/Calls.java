@@ -72,12 +72,25 @@ public final class Calls implements AutoCloseable {
      */
     public <Q, A> CompletableFuture<A> ask(String server, Call<Q, A> call, Q question, Executor owner) {
         long number = numbers.incrementAndGet();
+        CompletableFuture<A> answer = ask(number, server, call, question, owner);
+        pace.after(PATIENCE, owner, () -> refuse(number, JetStreamError.CLUSTER_NOT_AVAILABLE.toError()));
+        return answer;
+    }
+
+    private <Q, A> CompletableFuture<A> ask(long number, String server, Call<Q, A> call, Q question, Executor owner) {
         CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
         unanswered.put(number, answer);
-        pace.after(PATIENCE, owner, () -> refuse(number, JetStreamError.CLUSTER_NOT_AVAILABLE.toError()));
         send(server, QUESTION, number, call.name(), Codec.encode(question));
         return answer.whenCompleteAsync((body, failure) -> {}, owner)
                 .thenApply(body -> Codec.decode(body, call.answer()));
+    }
+
+    /** For questions that are too frequent for a timer each: the caller cancels the future if no answer comes. */
+    public <Q, A> CompletableFuture<A> askUntilCancelled(String server, Call<Q, A> call, Q question, Executor owner) {
+        long number = numbers.incrementAndGet();
+        CompletableFuture<A> answer = ask(number, server, call, question, owner);
+        answer.whenComplete((result, failure) -> unanswered.remove(number));
+        return answer;
     }
 
     private void send(String server, byte kind, long number, String name, byte[] body) {
