@@ -48,6 +48,9 @@ public interface ReplicatedLog extends AutoCloseable {
      */
     CompletableFuture<CommittedBlocks> read(LogMark after, int bytesMax);
 
+    /** A reader on that server waits: while this server leads, it tells it of the present commit without the usual delay. */
+    void tellCommitted(String server);
+
     /** The owner's files durably hold everything up to {@code mark}, so that the log may forget it. The mark may come from another replica. */
     void checkpointed(LogMark mark);
 

@@ -110,7 +110,12 @@ final class PackageTable {
                         "routing"));
         row("jetstream.peer", "replication", "jetstream.model", "json");
         row("jetstream.replica", "jetstream.peer", "replication", "jetstream.model", "disk", "runtime");
-        replicaRow("jetstream.group", "jetstream.store.file", "jetstream.stream.core");
+        replicaRow(
+                "jetstream.group",
+                "jetstream.store.file",
+                "jetstream.stream",
+                "jetstream.stream.core",
+                "jetstream.stream.read");
         replicaRow("jetstream.meta");
         streamRow("jetstream.move", "jetstream.engine");
         replicaRow(

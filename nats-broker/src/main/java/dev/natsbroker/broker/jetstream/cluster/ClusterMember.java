@@ -161,6 +161,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     /** Homes or accounts have changed. */
     void reviewStreams() {
         reconciler.reviewAll();
+        groups.offers().review();
         heartbeat.run();
     }
 
@@ -243,8 +244,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     CompletableFuture<?> close() {
         isClosed = true;
         reconciler.stop();
-        return leadership
-                .resignAll()
+        return CompletableFuture.allOf(groups.stopReads(), leadership.resignAll())
                 .thenCompose(resigned -> CompletableFuture.allOf(groups.close(), metaSeat.close()))
                 .whenComplete((done, failure) -> cluster.replicas().calls().close());
     }

@@ -55,6 +55,11 @@ final class Groups {
         }
 
         @Override
+        public CompletableFuture<Void> drain() {
+            return cluster.control().ask(new RequestDrain(cluster)::await).thenCompose(drained -> drained);
+        }
+
+        @Override
         public void deposed() {
             cluster.control().execute(() -> {
                 homes.led().remove(seat.group().id());
@@ -68,6 +73,7 @@ final class Groups {
     private final Homes homes;
     private final Runnable onRoleChange;
     private final Map<Long, Joined> joined = new ConcurrentHashMap<>();
+    private final ReadOffers offers;
     private final CommitTimes times = new CommitTimes();
     private final LongAdder elections = new LongAdder();
     private CompletableFuture<?> leaving = CompletableFuture.completedFuture(null);
@@ -79,6 +85,7 @@ final class Groups {
         this.identity = identity;
         this.homes = homes;
         this.onRoleChange = onRoleChange;
+        this.offers = new ReadOffers(cluster, joined);
     }
 
     private Path directoryOf(long group) {
@@ -88,6 +95,10 @@ final class Groups {
     /** By their ids; any thread may ask. */
     Map<Long, Joined> joined() {
         return joined;
+    }
+
+    ReadOffers offers() {
+        return offers;
     }
 
     CommitTimes times() {
@@ -113,6 +124,7 @@ final class Groups {
                 made.seat.open();
             }
         }
+        offers.follow(change);
         change.removedGroups().forEach(this::leave);
     }
 
@@ -158,6 +170,12 @@ final class Groups {
     /** Called after each heartbeat of any server. */
     void noteLeaders() {
         joined.values().forEach(group -> group.watch.noteLeader());
+    }
+
+    /** Leaves the direct gets to other servers, before this one stops. */
+    CompletableFuture<?> stopReads() {
+        return CompletableFuture.allOf(
+                joined.values().stream().map(group -> group.watch.close()).toArray(CompletableFuture[]::new));
     }
 
     CompletableFuture<?> close() {

@@ -1,32 +1,34 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
-import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.group.FollowerReads;
 import dev.natsbroker.broker.jetstream.group.StreamGroup;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
-import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.ClusterInfo;
 import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
 import java.time.Duration;
-import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.concurrent.CompletableFuture;
 
 /**
- * What a replica does while its group has no leader: it answers direct gets, and reports the lost quorum. With a leader that alone answers, so that
- * a client reads what it has written. Owned by the control lane.
+ * Decides by the state of a replica and its leader how the replica answers direct gets, and reports a lost quorum. Owned by the control lane.
  */
 final class LeaderWatch {
 
     /** Longer than an election takes. */
     private static final Duration READS_AFTER = Duration.ofSeconds(2);
 
+    /** A server that was paused has heard no leader either, but has not looked for one. */
+    private static final int READS_AFTER_REVIEWS = 2;
+
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
     private final ClusterContext cluster;
     private final Seat seat;
     private final StreamGroup streams;
-    private Set<StreamCopy> reading = Set.of();
+    private FollowerReads.Mode mode = FollowerReads.Mode.OFF;
+    private int reviewsWithoutLeader;
+    private boolean isClosed;
     private boolean wasCurrent;
     private long ledAt;
     private long reportedAt;
@@ -46,21 +48,18 @@ final class LeaderWatch {
             reportedAt = ledAt;
             ReplicaStatus status = seat.status();
             wasCurrent = status.log().leader() == null ? wasCurrent : status.isCurrent(cluster.self());
-            keepReading(Set.of());
+            reviewsWithoutLeader = 0;
+            if (mode == FollowerReads.Mode.ALONE) {
+                read(wantedMode());
+            }
         }
     }
 
     /** Called about once a second. */
     void review() {
+        reviewsWithoutLeader++;
         noteLeader();
-        if (cluster.pace().hasPassed(READS_AFTER, ledAt)) {
-            ReplicaStatus status = seat.status();
-            boolean isCurrent = wasCurrent && status.isLoaded() && status.trouble() == null && status.lag() == 0;
-            keepReading(
-                    isCurrent
-                            ? streams.copies().stream().filter(this::startReads).collect(Collectors.toSet())
-                            : Set.of());
-        }
+        read(wantedMode());
         if (cluster.pace().hasPassed(REPORT_INTERVAL, reportedAt)
                 && cluster.catalog().isUsed(seat.group())) {
             reportedAt = cluster.pace().nanoTime();
@@ -72,23 +71,26 @@ final class LeaderWatch {
         }
     }
 
-    /** Returns whether the copy is one that answers. */
-    private boolean startReads(StreamCopy copy) {
-        StreamRecord stream = cluster.catalog().find(Home.keyOf(copy));
-        JetStreamAccount account = cluster.engine().account(copy.account());
-        if (stream == null
-                || account == null
-                || !stream.config().allowDirect()
-                || stream.site().copy() != cluster.numberOf(copy)) {
-            return false;
+    private FollowerReads.Mode wantedMode() {
+        ReplicaStatus status = seat.status();
+        if (isClosed || !wasCurrent || !status.isLoaded() || status.trouble() != null) {
+            return FollowerReads.Mode.OFF;
         }
-        copy.change(() -> copy.startReads(account, stream.config()));
-        return true;
+        if (reviewsWithoutLeader >= READS_AFTER_REVIEWS && cluster.pace().hasPassed(READS_AFTER, ledAt)) {
+            return status.lag() == 0 ? FollowerReads.Mode.ALONE : FollowerReads.Mode.OFF;
+        }
+        return FollowerReads.Mode.CONFIRMED;
     }
 
-    private void keepReading(Set<StreamCopy> wanted) {
-        reading.stream().filter(copy -> !wanted.contains(copy)).forEach(copy -> copy.change(copy::stopReads));
-        reading = wanted;
+    private CompletableFuture<Void> read(FollowerReads.Mode wanted) {
+        mode = wanted;
+        return streams.reads().review(wanted);
+    }
+
+    /** Answers no more direct gets; completes when the last ones are passed on. */
+    CompletableFuture<Void> close() {
+        isClosed = true;
+        return cluster.onControl(read(FollowerReads.Mode.OFF));
     }
 
     private void tellQuorumLost(StreamCopy copy) {

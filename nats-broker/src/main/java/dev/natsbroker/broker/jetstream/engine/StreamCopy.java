@@ -10,6 +10,7 @@ import dev.natsbroker.broker.jetstream.store.RemovalListener;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.ReplicaReader;
 import dev.natsbroker.broker.jetstream.stream.Stream;
+import dev.natsbroker.broker.jetstream.stream.read.HeldGet;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,6 @@ public final class StreamCopy {
     /** The consumers that the store does not keep, while the stream does not run. */
     private List<KeptConsumer> unstored = List.of();
 
-    private @Nullable ReplicaReader reader;
     private boolean isClosed;
 
     StreamCopy(LaneStores stores, StreamStorage storage, StreamDefinition definition) {
@@ -122,7 +122,6 @@ public final class StreamCopy {
 
     /** Starts the stream, and enters it in the registry of its account. */
     public StreamConsumers start(JetStreamAccount owner, Supplier<@Nullable ClusterInfo> cluster) {
-        stopReads();
         StreamDefinition definition = definition();
         StreamEntry made = new StreamEntry(owner, definition.config(), created);
         Stream stream = stores.place(storage, owner, definition, cluster);
@@ -148,20 +147,15 @@ public final class StreamCopy {
         running = consumers;
     }
 
-    /** Answers direct gets, unless the stream runs here. */
-    public void startReads(JetStreamAccount owner, StreamConfig config) {
-        if (running == null && reader == null) {
-            reader = new ReplicaReader(
-                    storage.shared(), stores.hostOf(storage, owner, config, LaneStores.NO_CLUSTER), config, store());
-        }
+    /** What answers direct gets from the store while the stream does not run here. */
+    public ReplicaReader newReader(JetStreamAccount owner, StreamConfig config, Consumer<HeldGet> holder) {
+        AccountOnLane host = stores.hostOf(storage, owner, config, LaneStores.NO_CLUSTER);
+        return new ReplicaReader(storage.shared(), host, config, store(), () -> !isClosed, holder);
     }
 
-    /** Ends what {@link #startReads} has begun. */
-    public void stopReads() {
-        if (reader != null) {
-            reader.close();
-            reader = null;
-        }
+    /** The stream if it runs here, or null. */
+    public @Nullable Stream stream() {
+        return running == null ? null : running.stream();
     }
 
     /** Whether a change is half done, which other replicas apply as a whole. */
@@ -191,7 +185,6 @@ public final class StreamCopy {
      */
     public void close(boolean isDeleted) {
         isClosed = true;
-        stopReads();
         end(isDeleted ? StreamConsumers::deleteStream : StreamConsumers::resign);
     }
 

@@ -51,6 +51,9 @@ final class GroupStores implements BlockLog.Listener {
     /** A checkpoint that was cut short has left stores that hold the log up to here. */
     private long highestStored;
 
+    /** Stays set if a store throws, until the stores are unloaded. */
+    private boolean isInMidBlock;
+
     private boolean isClosed;
 
     GroupStores(
@@ -134,6 +137,7 @@ final class GroupStores implements BlockLog.Listener {
                     "its files end at position " + log.position() + ", the log continues at " + block.position());
         }
         Member member = null;
+        isInMidBlock = true;
         while (block.next()) {
             switch (block.type()) {
                 case Block.CREATE, Block.PROBE -> {}
@@ -153,6 +157,7 @@ final class GroupStores implements BlockLog.Listener {
         if (log.position() < highestStored && block.position() >= highestStored) {
             members.values().forEach(each -> each.store.stocktaking().finish());
         }
+        isInMidBlock = false;
         log.followed(block.position());
     }
 
@@ -196,7 +201,20 @@ final class GroupStores implements BlockLog.Listener {
 
     /** Completes when all that was logged so far is committed. */
     CompletableFuture<Boolean> committed() {
-        return attached.commits().future(log.position(), true);
+        return committed(log.position());
+    }
+
+    /** Completes when the log is committed up to {@code position}. */
+    CompletableFuture<Boolean> committed(long position) {
+        return attached.commits().future(position, true);
+    }
+
+    /** Whether the stores show one state of the log, and that is committed. */
+    boolean isReadable() {
+        return !log.hasFailed()
+                && !isInMidBlock
+                && log.position() >= highestStored
+                && log.position() == log.durablePosition();
     }
 
     /** Whether no stream runs, and the stores hold what is committed and nothing else. */

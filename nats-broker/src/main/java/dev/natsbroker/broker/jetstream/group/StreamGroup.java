@@ -3,6 +3,8 @@ package dev.natsbroker.broker.jetstream.group;
 import dev.natsbroker.broker.jetstream.engine.StreamCopy;
 import dev.natsbroker.broker.jetstream.engine.StreamHosting;
 import dev.natsbroker.broker.jetstream.journal.CommandLog;
+import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
 import dev.natsbroker.broker.jetstream.replica.Manifest;
 import dev.natsbroker.broker.jetstream.replica.Replica;
@@ -34,6 +36,9 @@ public final class StreamGroup implements ReplicaState {
 
         /** It leads no more, and the streams have stopped. */
         void deposed();
+
+        /** Subscriptions were withdrawn: completes, on any thread, when what other servers have sent to them has arrived. */
+        CompletableFuture<Void> drain();
     }
 
     private static final Duration TIDY_INTERVAL = Duration.ofSeconds(5);
@@ -44,6 +49,9 @@ public final class StreamGroup implements ReplicaState {
     private final CommitTimes times;
     private final Listener listener;
     private final Replica replica;
+    private final Call<ReadIndex.Question, ReadIndex> readIndex;
+    private final ReadBarrier barrier;
+    private final FollowerReads reads;
     private volatile @Nullable GroupStores stores;
     private @Nullable GroupLead lead;
 
@@ -61,6 +69,23 @@ public final class StreamGroup implements ReplicaState {
         this.times = times;
         this.listener = listener;
         this.replica = new Replica(context, lane, name, directory, this);
+        this.readIndex = ReadIndex.CALL.about(name);
+        this.barrier = new ReadBarrier(context, lane, replica, readIndex, this::committedPosition);
+        this.reads = new FollowerReads(lane, barrier, () -> stores, listener::drain);
+    }
+
+    /** The direct gets that this server answers while it does not lead. Thread-safe. */
+    public FollowerReads reads() {
+        return reads;
+    }
+
+    private long committedPosition() {
+        GroupStores loaded = stores;
+        return loaded == null ? -1 : loaded.log().durablePosition();
+    }
+
+    private CompletableFuture<ReadIndex> answer(ReadIndex.Question question) {
+        return lead == null ? Attempts.unavailable() : ReadIndex.of(loaded(), replica.log(), question);
     }
 
     /** What keeps the streams in step with the log. Thread-safe. */
@@ -120,13 +145,14 @@ public final class StreamGroup implements ReplicaState {
 
     @Override
     public CompletableFuture<Void> apply(List<ByteBuffer> blocks) {
-        return loaded().apply(blocks);
+        return loaded().apply(blocks).thenRun(barrier::release);
     }
 
     @Override
     public void lead(Term term) {
         loaded().log().lead(term);
         lead = new GroupLead(lane, loaded(), term.number());
+        context.calls().answer(readIndex, lane, this::answer);
         listener.leading(lead);
     }
 
@@ -134,6 +160,7 @@ public final class StreamGroup implements ReplicaState {
     public boolean depose() {
         Objects.requireNonNull(lead).end();
         lead = null;
+        context.calls().forget(readIndex);
         listener.deposed();
         boolean isAtRest = loaded().isAtRest();
         if (!isAtRest) {

@@ -3,26 +3,29 @@ package dev.natsbroker.broker.jetstream.stream;
 import dev.natsbroker.broker.jetstream.stream.core.ReadableStream;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.jetstream.stream.read.DirectGet;
+import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Subscription;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /** The direct gets that a stream or a replica listens to. Owned by the lane. */
 final class DirectSubscriptions {
-    /** All servers that can answer a direct get are one queue group. */
-    private static final String QUEUE = "_sys_";
-
     private static final String PREFIX = "$JS.API.DIRECT.GET.";
 
     private final StreamHost host;
-    private final DirectGet gets;
+    private final LaneReceiver requests;
+    private final LaneReceiver lastBySubject;
     private final Map<String, List<Subscription>> byStream = new LinkedHashMap<>();
 
-    DirectSubscriptions(ReadableStream stream) {
+    /** @param front gives what takes the requests in place of a receiver that would answer them at once */
+    DirectSubscriptions(ReadableStream stream, UnaryOperator<LaneReceiver> front) {
+        DirectGet gets = new DirectGet(stream);
         this.host = stream.host();
-        this.gets = new DirectGet(stream);
+        this.requests = front.apply(gets.requests());
+        this.lastBySubject = front.apply(gets.lastBySubject());
     }
 
     /** Answers for the streams with these names, and for no others. */
@@ -38,11 +41,11 @@ final class DirectSubscriptions {
 
     private List<Subscription> subscribe(String name) {
         return List.of(
-                host.serve(PREFIX + name, QUEUE, gets.requests()),
-                host.serve(PREFIX + name + ".>", QUEUE, gets.lastBySubject()));
+                host.serve(PREFIX + name, DirectGet.QUEUE, requests),
+                host.serve(PREFIX + name + ".>", DirectGet.QUEUE, lastBySubject));
     }
 
-    boolean isAnswering() {
-        return !byStream.isEmpty();
+    boolean answersFor(String name) {
+        return byStream.containsKey(name);
     }
 }

@@ -5,29 +5,52 @@ import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
+import dev.natsbroker.broker.jetstream.stream.read.HeldGet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Answers direct gets from the store of a follower, which holds only what is committed. Owned by the lane. */
 public final class ReplicaReader extends HostedStream {
 
     private final DirectSubscriptions direct;
+    private final BooleanSupplier isStoreOpen;
 
-    /** Begins to answer. */
-    public ReplicaReader(StreamLane lane, StreamHost host, StreamConfig config, StreamStore store) {
+    /** A reader that gives each request to {@code holder}, which decides when the store is recent enough for it. */
+    public ReplicaReader(
+            StreamLane lane,
+            StreamHost host,
+            StreamConfig config,
+            StreamStore store,
+            BooleanSupplier isStoreOpen,
+            Consumer<HeldGet> holder) {
         super(lane, host, config, store);
-        this.direct = new DirectSubscriptions(this);
-        direct.answerFor(Set.of(config.name()));
+        this.isStoreOpen = isStoreOpen;
+        this.direct = new DirectSubscriptions(this, receiver -> request -> {
+            if (request.hasReply()) {
+                holder.accept(new HeldGet(host, receiver, request));
+            }
+        });
     }
 
-    /** Answers no more. */
+    /** Joins those who answer for the stream with that name. */
+    public void answerFor(String name) {
+        direct.answerFor(Set.of(name));
+    }
+
+    /** Has other servers stop sending requests; {@link #close} has to follow. */
+    public void withdraw() {
+        host.withdraw();
+    }
+
+    /** Takes no more requests. Batches that have begun are finished. */
     public void close() {
         direct.answerFor(Set.of());
     }
 
     @Override
     public boolean isActive() {
-        return direct.isAnswering();
+        return isStoreOpen.getAsBoolean();
     }
 
     @Override

@@ -269,6 +269,11 @@ public final class Stream extends HostedStream implements StreamContext, LaneRec
         return subscriptions.listening();
     }
 
+    /** Whether it answers the direct gets of the stream with that name: its own, or those of its origin. */
+    public boolean answersDirectGetsOf(String name) {
+        return subscriptions.answersDirectGetsOf(name);
+    }
+
     /** Adds a consumer. */
     public void addListener(StreamListener listener) {
         listeners.add(listener);

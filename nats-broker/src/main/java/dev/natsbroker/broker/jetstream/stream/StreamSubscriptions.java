@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /** What a stream listens to: its subjects, and direct gets if it answers them. Owned by the lane. */
 final class StreamSubscriptions {
@@ -24,7 +25,7 @@ final class StreamSubscriptions {
 
     StreamSubscriptions(Stream stream) {
         this.stream = stream;
-        this.direct = new DirectSubscriptions(stream);
+        this.direct = new DirectSubscriptions(stream, UnaryOperator.identity());
     }
 
     /** Does what the configuration says. */
@@ -85,6 +86,10 @@ final class StreamSubscriptions {
             answersForOrigin = true;
             update();
         }
+    }
+
+    boolean answersDirectGetsOf(String name) {
+        return direct.answersFor(name);
     }
 
     /** Listens to nothing any more. */

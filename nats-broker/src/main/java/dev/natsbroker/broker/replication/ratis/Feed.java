@@ -35,6 +35,7 @@ final class Feed {
     private boolean isProbing;
     private long staleCalls;
     private long toldCommitted = -1;
+    private long awaitedCommit = -1;
     private LogMark acknowledged = LogMark.START;
     private int idleTicks;
     private int stuckTicks;
@@ -137,6 +138,12 @@ final class Feed {
         }
     }
 
+    /** Tells of the present commit as soon as the follower has its entries. */
+    void hurry() {
+        awaitedCommit = engine.seat.events.committed();
+        tellCommitted(awaitedCommit);
+    }
+
     private void sendHeartbeat() {
         Outline log = engine.store.outline();
         if (next <= log.base().index()) {
@@ -177,6 +184,7 @@ final class Feed {
             }
         }
         sendEntries();
+        tellCommitted(awaitedCommit);
     }
 
     private void acknowledge(long index) {

@@ -85,6 +85,14 @@ final class Replica implements ReplicatedLog {
     }
 
     @Override
+    public void tellCommitted(String server) {
+        Engine engine = caretaker.engine();
+        if (engine != null) {
+            engine.execute(() -> true, () -> engine.leadership.voterOn(server).ifPresent(Feed::hurry));
+        }
+    }
+
+    @Override
     public void checkpointed(LogMark mark) {
         seat.checkpointed(mark);
         Engine engine = caretaker.engine();

@@ -164,7 +164,7 @@ final class AdversarialGroup {
     }
 
     private void inform(Member member) {
-        if (leader == null || member.believesItLeads || !reaches(leader, member)) {
+        if (leader == null || member.believesItLeads || member.server.isLagging || !reaches(leader, member)) {
             return;
         }
         voters.addAll(leader.admitted);
@@ -232,6 +232,11 @@ final class AdversarialGroup {
                     .toList();
             return CompletableFuture.completedFuture(
                     new CommittedBlocks(blocks, new LogMark(committed.get(end).term, end)));
+        }
+
+        @Override
+        public void tellCommitted(String follower) {
+            world.at(world.soon(3), () -> inform(members.get(follower)));
         }
 
         @Override

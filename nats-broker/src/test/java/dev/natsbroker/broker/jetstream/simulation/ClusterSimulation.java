@@ -6,6 +6,7 @@ import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.replication.Consensus;
+import dev.natsbroker.broker.replication.Consensus.Membership;
 import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -57,6 +58,7 @@ final class ClusterSimulation {
             ledgers.add(new Ledger(world, client, kind));
             ledgers.get(kind.ordinal()).create(3);
         }
+        world.runFor(Duration.ofSeconds(2)); // followers begin to answer direct gets
         for (int step = 0; step < STEPS; step++) {
             world.any(ledgers).act();
             world.runFor(Duration.ofMillis(world.random.nextInt(world.any(List.of(2, 20, 200)))));
@@ -70,11 +72,17 @@ final class ClusterSimulation {
         awaitHealth();
         ledgers.forEach(this::audit);
         deleteAll();
+        ledgers.forEach(ledger -> ledger.debtors()
+                .forEach(server -> world.faults.add(server + " has dropped a direct get of " + ledger.kind)));
         assertThat(world.faults)
                 .filteredOn(fault -> !hasBadDisk || !fault.startsWith(FRAGILE))
                 .isEmpty();
         assertThat(groups.keySet()).filteredOn(name -> name.endsWith("meta")).hasSize(1);
         return ledgers.stream().mapToInt(Ledger::acknowledged).sum();
+    }
+
+    int followerAnswers() {
+        return ledgers.stream().mapToInt(Ledger::followerAnswers).sum();
     }
 
     private void deleteAll() {
@@ -124,9 +132,7 @@ final class ClusterSimulation {
                 server.stop();
                 restartLater(server, false);
             }
-            case 5 ->
-                server.pausedUntil = world.nanoTime()
-                        + world.random.nextLong(Duration.ofSeconds(4).toNanos());
+            case 5 -> server.pause(world.random.nextLong(Duration.ofSeconds(4).toNanos()));
             case 6, 7 -> {
                 world.tell("cut off " + server.name);
                 world.cutOff.add(server.name);
@@ -226,7 +232,8 @@ final class ClusterSimulation {
 
     private void audit(Ledger ledger) {
         List<String> followers = serversOf(ledger).path("replicas").findValuesAsString("name");
-        String ofLeader = ledger.audit();
+        String ofLeader =
+                ledger.audit(world.servers.get(serversOf(ledger).path("leader").asString()));
         for (String follower : followers) {
             for (int i = 0; !serversOf(ledger).path("leader").asString().equals(follower); i++) {
                 assertThat(i)
@@ -235,7 +242,9 @@ final class ClusterSimulation {
                 client.order("STREAM.LEADER.STEPDOWN." + ledger.kind, "{'placement':{'preferred':'" + follower + "'}}");
                 world.runFor(Duration.ofMillis(200));
             }
-            assertThat(ledger.audit()).as("%s on %s", ledger.kind, follower).isEqualTo(ofLeader);
+            assertThat(ledger.audit(world.servers.get(follower)))
+                    .as("%s on %s", ledger.kind, follower)
+                    .isEqualTo(ofLeader);
         }
     }
 }

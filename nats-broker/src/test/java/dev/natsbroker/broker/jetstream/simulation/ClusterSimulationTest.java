@@ -42,6 +42,7 @@ class ClusterSimulationTest {
         ClusterSimulation second = new ClusterSimulation(7);
 
         assertThat(first.run()).isGreaterThan(20).isEqualTo(second.run());
+        assertThat(first.followerAnswers()).isGreaterThan(20);
         assertThat(first.world.story).isEqualTo(second.world.story);
     }
 
@@ -58,7 +59,7 @@ class ClusterSimulationTest {
                 .filter(server -> !server.name.equals(follower))
                 .forEach(SimulatedServer::kill);
 
-        assertThat(cluster.client.gather("$JS.API.DIRECT.GET.s.s", "", any -> true))
+        assertThat(cluster.client.gather("$JS.API.DIRECT.GET.s.s", "", answer -> !answer.hasStatus(503)))
                 .extracting(SimulatedClient.Heard::payload)
                 .containsExactly("value");
     }

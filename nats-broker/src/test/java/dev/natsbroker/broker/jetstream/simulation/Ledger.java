@@ -44,6 +44,8 @@ final class Ledger {
     private final Map<String, Long> sequences = new HashMap<>();
     private final Set<Long> handled = new HashSet<>();
     private final Set<Long> confirmed = new HashSet<>();
+    private final List<SimulatedServer> unansweredGets = new ArrayList<>();
+    private int followerAnswers;
     private long purgeAsked;
     private long purgeDone;
     private int batches;
@@ -76,11 +78,7 @@ final class Ledger {
         if (choice < 4) {
             pull();
         } else if (choice < 6) {
-            client.ask(
-                    "$JS.API.DIRECT.GET." + kind + '.' + kind,
-                    List.of(),
-                    "",
-                    answer -> learn(answer.sequence(), answer.payload()));
+            getEverywhere();
         } else if (choice < 8 && kind == Kind.REGISTER) {
             readLatest();
         } else if (choice < 8 && kind == Kind.LOG) {
@@ -124,6 +122,7 @@ final class Ledger {
                     JsonNode ack = answer.json();
                     if (!ack.has("error") && !answer.headers().startsWith("NATS/1.0 503")) {
                         learn(ack.path("seq").asLong(), text);
+                        world.at(world.nanoTime(), this::getEverywhere);
                         require(
                                 kind != Kind.REGISTER
                                         || ack.has("duplicate")
@@ -158,6 +157,47 @@ final class Ledger {
                 answer -> purgeDone = answer.json().has("error") ? purgeDone : Math.max(purgeDone, below));
     }
 
+    private void getEverywhere() {
+        world.servers.values().stream()
+                .filter(server -> server.isAlive() && server.listensTo(SimulatedClient.DIRECT_GET + kind))
+                .forEach(this::get);
+    }
+
+    /** What is shown counts as acknowledged: if it was not committed, its sequence is given twice, or the audit misses it. */
+    private void get(SimulatedServer server) {
+        long atLeast = last();
+        boolean mayBeOld = mayBeOldAt(server);
+        unansweredGets.add(server);
+        client.get(server, kind + "." + kind, "", answer -> {
+            require(unansweredGets.remove(server), "a direct get was answered twice");
+            learn(answer.sequence(), answer.payload());
+            if (!mayBeOld && !mayBeOldAt(server) && !answer.hasStatus(503)) {
+                followerAnswers++;
+                require(
+                        answer.sequence() >= atLeast || kind == Kind.QUEUE && handled.contains(atLeast),
+                        "a direct get at " + server.name + " has missed " + atLeast + ": " + answer);
+            }
+        });
+    }
+
+    /** A leader may be deposed without knowing it, and a replica without a leader answers with what it has. */
+    private boolean mayBeOldAt(SimulatedServer server) {
+        return server.listensTo(kind.name()) || server.missesLeaderOf(kind.name());
+    }
+
+    /** How many answers of followers were checked. */
+    int followerAnswers() {
+        return followerAnswers;
+    }
+
+    /** The servers that run, and owe an answer to a direct get. */
+    List<String> debtors() {
+        return unansweredGets.stream()
+                .filter(SimulatedServer::isAlive)
+                .map(server -> server.name)
+                .toList();
+    }
+
     private void readLatest() {
         long atLeast = last();
         client.ask("$JS.API.STREAM.MSG.GET." + kind, List.of(), "{'last_by_subj':'" + kind + "'}", answer -> {
@@ -187,15 +227,10 @@ final class Ledger {
         });
     }
 
-    /** Checks what the present leader holds; returns it, to be compared with the other replicas. */
-    String audit() {
+    /** Checks what the present leader {@code server} holds; returns it, to be compared with the other replicas. */
+    String audit(SimulatedServer server) {
         TreeMap<Long, String> held = new TreeMap<>();
-        client
-                .gather(
-                        "$JS.API.DIRECT.GET." + kind,
-                        "{'seq':1,'batch':10000}",
-                        answer -> answer.headers().matches("(?s)NATS/1.0 (204|404).*"))
-                .stream()
+        contentsAt(server).stream()
                 .filter(answer -> answer.sequence() > 0)
                 .forEach(answer -> held.put(answer.sequence(), answer.payload()));
         held.forEach(this::learn);
@@ -213,6 +248,13 @@ final class Ledger {
                 .as("what the consumer of %s has passed", kind)
                 .containsAll(held.headMap(floor + 1).keySet());
         return held + " " + floor + " " + consumer.at("/delivered/stream_seq") + " " + consumer.get("num_ack_pending");
+    }
+
+    private List<SimulatedClient.Heard> contentsAt(SimulatedServer server) {
+        return client.gather(
+                "the contents of " + kind + " at " + server.name,
+                answers -> client.get(server, kind.name(), "{'seq':1,'batch':10000}", answers),
+                answer -> answer.hasStatus(204) || answer.hasStatus(404));
     }
 
     private boolean mustStay(long sequence) {

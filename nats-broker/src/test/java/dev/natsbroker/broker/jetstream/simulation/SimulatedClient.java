@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
-/** A client whose messages reach all servers on one side of a partition. JSON is written with single quotes. */
+/** A client whose messages reach all servers on one side of a partition, a direct get one of them. JSON is written with single quotes. */
 final class SimulatedClient {
 
     /** An answer or a delivery. */
@@ -26,12 +26,18 @@ final class SimulatedClient {
             return GoJson.tree(payload.getBytes(StandardCharsets.UTF_8));
         }
 
+        boolean hasStatus(int code) {
+            return headers.startsWith("NATS/1.0 " + code);
+        }
+
         /** The sequence of an answer to a direct get; 0 for a status. */
         long sequence() {
             Matcher found = SEQUENCE.matcher(headers);
             return found.find() ? Long.parseLong(found.group(1)) : 0;
         }
     }
+
+    static final String DIRECT_GET = "$JS.API.DIRECT.GET.";
 
     private static final Pattern SEQUENCE = Pattern.compile("Nats-Sequence: (\\d+)");
 
@@ -57,17 +63,32 @@ final class SimulatedClient {
 
     /** @param answers gets every answer, in the middle of the server's work */
     void ask(String subject, List<String> headers, String body, Consumer<Heard> answers) {
+        boolean side = world.cutOff.contains(world.any(world.servers.keySet()));
+        List<SimulatedServer> reached = world.servers.values().stream()
+                .filter(server -> server.isAlive() && world.cutOff.contains(server.name) == side)
+                .toList();
+        if (subject.startsWith(DIRECT_GET)) {
+            List<SimulatedServer> members =
+                    reached.stream().filter(server -> server.listensTo(subject)).toList();
+            reached = members.isEmpty() ? members : List.of(world.any(members));
+        }
+        OutboundMessage request = request(subject, headers, body, answers);
+        reached.forEach(server -> server.publish(request));
+    }
+
+    /** Sends a direct get to one server. */
+    void get(SimulatedServer server, String what, String body, Consumer<Heard> answers) {
+        server.publish(request(DIRECT_GET + what, List.of(), body, answers));
+    }
+
+    private OutboundMessage request(String subject, List<String> headers, String body, Consumer<Heard> answers) {
         String inbox = "_R." + inboxes.size();
         inboxes.put(inbox, answers);
         String block = headers.isEmpty() ? "" : "NATS/1.0\r\n" + String.join("\r\n", headers) + "\r\n\r\n";
-        OutboundMessage message = new OutboundMessage()
+        return new OutboundMessage()
                 .to(bytes(subject))
                 .reply(bytes(inbox), 0, inbox.length())
                 .body(bytes(block), bytes(body.replace('\'', '"')));
-        boolean side = world.cutOff.contains(world.any(world.servers.keySet()));
-        world.servers.values().stream()
-                .filter(server -> server.isAlive() && world.cutOff.contains(server.name) == side)
-                .forEach(server -> server.publish(message));
     }
 
     private static byte[] bytes(String text) {
@@ -89,16 +110,21 @@ final class SimulatedClient {
 
     /** Asks until the answers to one request end as wanted. */
     List<Heard> gather(String subject, String body, Predicate<Heard> isEnd) {
+        return gather(subject + " " + body, answers -> ask(subject, List.of(), body, answers), isEnd);
+    }
+
+    /** The same for a request that {@code sender} sends. */
+    List<Heard> gather(String what, Consumer<Consumer<Heard>> sender, Predicate<Heard> isEnd) {
         List<Heard> latest = List.of();
         for (int attempt = 0; attempt < 60; attempt++) {
             List<Heard> answers = new ArrayList<>();
             AtomicBoolean hasEnded = new AtomicBoolean();
-            ask(subject, List.of(), body, answer -> hasEnded.set(answers.add(answer) && isEnd.test(answer)));
+            sender.accept(answer -> hasEnded.set(answers.add(answer) && isEnd.test(answer)));
             if (world.runUntil(Duration.ofSeconds(1), hasEnded::get)) {
                 return answers;
             }
             latest = answers;
         }
-        throw new AssertionError("No fitting answer to " + subject + " " + body + " within a minute: " + latest);
+        throw new AssertionError("No fitting answer to " + what + " within a minute: " + latest);
     }
 }

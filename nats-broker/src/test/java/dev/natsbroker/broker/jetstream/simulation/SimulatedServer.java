@@ -18,6 +18,8 @@ import dev.natsbroker.broker.jetstream.engine.StorageParts;
 import dev.natsbroker.broker.jetstream.journal.JournalOptions;
 import dev.natsbroker.broker.jetstream.journal.SyncExecutor;
 import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.peer.Surroundings;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreOptions;
@@ -63,6 +65,15 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
     final String name;
     final SimulatedDisk disk;
     long pausedUntil;
+    private long pausedFrom;
+
+    /** Whether the server is told of no commits. */
+    boolean isLagging;
+
+    /** Whether its questions and answers are lost; heartbeats and logs are not. */
+    boolean losesCalls;
+
+    int sentCalls;
 
     private final World world;
     final Account account = new Account("A", false);
@@ -70,6 +81,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
     /** When the last message arrives at each server: none overtakes it. */
     private final Map<String, Long> arrivals = new HashMap<>();
 
+    private final HeardLeaders leaders;
     private final Router ofClient;
     private final Duration clockError;
     private final Lane control;
@@ -81,6 +93,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         this.world = world;
         this.name = name;
         this.disk = disk;
+        this.leaders = new HeardLeaders(world);
         this.ofClient = router(0);
         this.clockError = Duration.ofHours(world.random.nextInt(8) == 0 ? world.random.nextInt(-3, 4) : 0);
         this.control = Lane.on(new SimulatedThread(world, this), "control", this, failure -> {
@@ -193,6 +206,22 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         return !isKilled && !disk.isImageTaken();
     }
 
+    private void overhear(String topic, byte[] message) {
+        if (topic.equals("heartbeat")) {
+            leaders.hear(message);
+        }
+    }
+
+    boolean missesLeaderOf(String stream) {
+        StreamRecord known = node.member().meta().catalog().find(new StreamKey(account.name(), stream));
+        return known != null && leaders.isMissed(known.site().group(), pausedFrom, pausedUntil);
+    }
+
+    void pause(long nanos) {
+        pausedFrom = isPaused() ? pausedFrom : world.nanoTime();
+        pausedUntil = world.nanoTime() + nanos;
+    }
+
     boolean isPaused() {
         return world.nanoTime() < pausedUntil;
     }
@@ -212,6 +241,11 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         return figures.getNow(ClusterFigures.UNFOUNDED);
     }
 
+    boolean listensTo(String subject) {
+        byte[] bytes = subject.getBytes(StandardCharsets.UTF_8);
+        return new RouterPublishers(ofClient).of(account).hasInterest(bytes, 0, bytes.length);
+    }
+
     void publish(OutboundMessage message) {
         ofClient.publish(message.view(), ofClient.cacheOf(account), MessageSource.SYSTEM);
         ofClient.batch().flush();
@@ -220,7 +254,9 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
     @Override
     public void send(String server, String topic, byte[] message) {
         SimulatedServer other = world.servers.get(server);
-        if (other != null && world.connects(this, other)) {
+        boolean isCall = topic.startsWith("calls");
+        sentCalls += isCall ? 1 : 0;
+        if (other != null && world.connects(this, other) && !(isCall && losesCalls)) {
             world.at(
                     arrivals.merge(server, world.soon(3), Math::max),
                     () -> other.receivers
@@ -231,6 +267,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
 
     @Override
     public void broadcast(String topic, byte[] message) {
+        overhear(topic, message);
         world.servers.keySet().stream()
                 .filter(server -> !server.equals(name))
                 .forEach(server -> send(server, topic, message));
@@ -238,7 +275,10 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
 
     @Override
     public Runnable listen(String topic, Receiver receiver) {
-        receivers.put(topic, receiver);
+        receivers.put(topic, (from, message) -> {
+            overhear(topic, message);
+            receiver.receive(from, message);
+        });
         return () -> receivers.remove(topic);
     }
 

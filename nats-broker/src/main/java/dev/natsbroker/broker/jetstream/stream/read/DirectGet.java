@@ -20,8 +20,12 @@ import org.jspecify.annotations.Nullable;
  * message of a subject.
  */
 public final class DirectGet {
+    /** All servers that can answer a direct get are one queue group. */
+    public static final String QUEUE = "_sys_";
+
+    static final byte[] NO_RESPONDERS = DirectReply.statusOf("503");
+
     private static final byte[] NOT_FOUND = DirectReply.statusOf("404 Message Not Found");
-    private static final byte[] NO_RESPONDERS = DirectReply.statusOf("503");
     private static final byte[] EMPTY = DirectReply.statusOf("408 Empty Request");
     private static final byte[] MALFORMED = DirectReply.statusOf("408 Malformed Request");
     private static final byte[] BAD = DirectReply.statusOf("408 Bad Request");
@@ -77,10 +81,10 @@ public final class DirectGet {
         }
     }
 
-    /** Returns whether to answer. A request that has waited while the stream stopped here is told so: another server may answer the next one. */
+    /** Returns whether to answer. A request that has waited while the stream stopped here is left to the other replicas. */
     private boolean admit(Message message) {
         if (message.hasReply() && !stream.isActive() && stream.host().isReplicated()) {
-            status(NO_RESPONDERS, message);
+            new HeldGet(stream.host(), requests(), message).passOn();
         }
         return message.hasReply() && stream.isActive();
     }

@@ -9,7 +9,7 @@ import java.util.Deque;
  * the lane does, and not faster than the receivers take them. Owned by the lane.
  */
 final class DirectGetBatch {
-    private static final byte[] TOO_MANY_REQUESTS = DirectReply.statusOf("429 Too Many Requests");
+    static final byte[] TOO_MANY_REQUESTS = DirectReply.statusOf("429 Too Many Requests");
 
     /** So many answers may be under way. */
     private static final int ANSWERS_MAX = 1024;

@@ -1,0 +1,160 @@
+package dev.natsbroker.broker.jetstream.group;
+
+import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
+import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.stream.read.HeldGet;
+import dev.natsbroker.broker.lane.Lane;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The streams of a group whose direct gets this server answers without leading them, and what their {@linkplain ReadMember members} share. Owned
+ * by the group's lane; the public methods are thread-safe.
+ */
+public final class FollowerReads {
+
+    private static final long HELD_BYTES_MAX = 16 << 20;
+
+    /** Which direct gets the replica answers. */
+    public enum Mode {
+        /** None. */
+        OFF,
+        /** Those for which the leader has confirmed that the replica is recent enough. */
+        CONFIRMED,
+        /** All, with what it knows to be committed: there is no leader. */
+        ALONE
+    }
+
+    /** A stream that allows direct gets, as the catalog has it. */
+    record Offer(JetStreamAccount account, StreamConfig config, List<ReadIndex.Target> targets) {}
+
+    private final Lane lane;
+    private final ReadBarrier barrier;
+    private final Supplier<@Nullable GroupStores> stores;
+    private final Supplier<CompletableFuture<Void>> drain;
+    private final Map<Long, Offer> offers = new LinkedHashMap<>();
+    private final Map<ReadIndex.Target, ReadMember> members = new LinkedHashMap<>();
+
+    /** Those who have withdrawn since the last drain began. */
+    private final List<ReadMember> leaving = new ArrayList<>();
+
+    private CompletableFuture<Void> drained = CompletableFuture.completedFuture(null);
+    private Mode mode = Mode.OFF;
+    private long heldBytes;
+
+    FollowerReads(
+            Lane lane,
+            ReadBarrier barrier,
+            Supplier<@Nullable GroupStores> stores,
+            Supplier<CompletableFuture<Void>> drain) {
+        this.lane = lane;
+        this.barrier = barrier;
+        this.stores = stores;
+        this.drain = drain;
+    }
+
+    /** The store with number {@code copy} is the one that counts for a stream, which has this configuration now. */
+    public void offer(long copy, JetStreamAccount account, StreamConfig config) {
+        List<ReadIndex.Target> targets = new ArrayList<>(1);
+        if (config.allowDirect()) {
+            targets.add(new ReadIndex.Target(copy, config.name()));
+        }
+        if (config.mirrorDirect() && config.mirror() != null && config.mirror().external() == null) {
+            targets.add(new ReadIndex.Target(copy, config.mirror().name()));
+        }
+        lane.execute(() -> dismiss(offers.put(copy, new Offer(account, config, targets)), targets));
+    }
+
+    /** Ends what {@link #offer} has begun. */
+    public void retract(long copy) {
+        lane.execute(() -> dismiss(offers.remove(copy), List.of()));
+    }
+
+    private void dismiss(@Nullable Offer former, List<ReadIndex.Target> staying) {
+        if (former != null) {
+            for (ReadIndex.Target target : former.targets) {
+                ReadMember member = staying.contains(target) ? null : members.remove(target);
+                if (member != null) {
+                    member.leave();
+                }
+            }
+        }
+    }
+
+    /**
+     * Joins and leaves queue groups as {@code wanted} says.
+     *
+     * @return completes when those who leave have passed on their requests
+     */
+    public CompletableFuture<Void> review(Mode wanted) {
+        return lane.ask(() -> {
+                    mode = wanted;
+                    members.values().forEach(mode == Mode.OFF ? ReadMember::leave : ReadMember::review);
+                    members.values().removeIf(ReadMember::isGone);
+                    GroupStores loaded = stores.get();
+                    if (mode != Mode.OFF && loaded != null) {
+                        offers.values().forEach(offer -> join(loaded, offer));
+                    }
+                    return drained;
+                })
+                .thenCompose(done -> done);
+    }
+
+    private void join(GroupStores loaded, Offer offer) {
+        for (ReadIndex.Target target : offer.targets) {
+            StreamCopy copy = members.containsKey(target) ? null : loaded.copy(target.copy());
+            if (copy != null && copy.stream() == null) {
+                ReadMember member = new ReadMember(this, target, loaded, copy, offer);
+                members.put(target, member);
+                await(member, 0);
+            }
+        }
+    }
+
+    /** A mirror without a leader falls behind its origin, and so answers only in its own name. */
+    void await(ReadMember member, long ticket) {
+        if (mode != Mode.ALONE) {
+            barrier.await(member, ticket);
+        } else if (member.isForOrigin()) {
+            member.leave();
+        } else {
+            member.passed(ticket);
+        }
+    }
+
+    /** A store that throws has told its replica, and must not end the work for other requests. */
+    void answer(HeldGet request) {
+        lane.runSafely(request::answer);
+    }
+
+    /** Returns whether there is room to hold a request. */
+    boolean reserve(HeldGet request) {
+        boolean fits = heldBytes + request.memoryBytes() <= HELD_BYTES_MAX;
+        heldBytes += fits ? request.memoryBytes() : 0;
+        return fits;
+    }
+
+    void free(HeldGet request) {
+        heldBytes -= request.memoryBytes();
+    }
+
+    /** One drain at a time, for all who have withdrawn before it: thousands may leave together. */
+    void closeWhenDrained(ReadMember member) {
+        leaving.add(member);
+        if (leaving.size() == 1) {
+            drained = drained.thenComposeAsync(before -> drainLeaving(), lane);
+        }
+    }
+
+    private CompletableFuture<Void> drainLeaving() {
+        List<ReadMember> withdrawn = List.copyOf(leaving);
+        leaving.clear();
+        return drain.get().thenRunAsync(() -> withdrawn.forEach(member -> lane.runSafely(member::close)), lane);
+    }
+}

@@ -1,0 +1,73 @@
+package dev.natsbroker.broker.jetstream.group;
+
+import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.jetstream.stream.Stream;
+import dev.natsbroker.broker.replication.ReplicatedLog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What a leader tells a follower that wants to answer direct gets. A position alone would not do: a stream that has moved takes messages in
+ * another log, and the follower's catalog may not know that yet.
+ *
+ * @param position a follower that has applied the log up to here has all that was acknowledged before it asked
+ * @param verdicts one for each target of the question
+ */
+record ReadIndex(long position, List<Verdict> verdicts) {
+
+    static final Call<Question, ReadIndex> CALL = new Call<>("read-index", Question.class, ReadIndex.class);
+
+    /**
+     * What direct gets are sent to.
+     *
+     * @param copy the number of the store that answers
+     * @param name the stream that they name, which for a mirror may be its origin
+     */
+    record Target(long copy, String name) {}
+
+    /** @param position how far the follower named {@code server} has applied the log */
+    record Question(String server, long position, List<Target> targets) {}
+
+    /** Whether the leader itself would answer for a target. */
+    enum Verdict {
+        YES,
+        NO,
+        /** The stream does not run at the moment: the term begins or ends, or the stream moves. */
+        LATER
+    }
+
+    /** The leader's answer; called on its lane. */
+    static CompletableFuture<ReadIndex> of(GroupStores stores, ReplicatedLog log, Question question) {
+        List<Verdict> verdicts = new ArrayList<>();
+        long awaited = 0;
+        for (Target target : question.targets) {
+            StreamCopy copy = stores.copy(target.copy);
+            Stream stream = copy == null ? null : copy.stream();
+            if (stream == null) {
+                verdicts.add(copy == null ? Verdict.NO : Verdict.LATER);
+            } else {
+                verdicts.add(stream.answersDirectGetsOf(target.name) ? Verdict.YES : Verdict.NO);
+                awaited = Math.max(awaited, positionToAwait(stream));
+            }
+        }
+        return stores.committed(awaited).thenApply(committed -> {
+            long position = stores.log().durablePosition();
+            if (question.position < position) {
+                log.tellCommitted(question.server);
+            }
+            return new ReadIndex(position, verdicts);
+        });
+    }
+
+    /**
+     * Nobody waits for the commit of an expiry, so that a follower would show the message for a while. New messages take it along at once;
+     * waiting for these would make each get as slow as a publish.
+     */
+    private static long positionToAwait(Stream stream) {
+        return stream.committed() < stream.store().lastSequence()
+                ? 0
+                : stream.store().position();
+    }
+}

@@ -1,0 +1,89 @@
+package dev.natsbroker.broker.jetstream.stream.read;
+
+import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
+import dev.natsbroker.broker.lane.LaneReceiver;
+import dev.natsbroker.broker.message.Message;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/** A copy of a direct get that is answered later, or by another server. Owned by the lane. */
+public final class HeldGet {
+
+    /** About what the objects take that keep track of one request. */
+    private static final int OVERHEAD_BYTES = 192;
+
+    private static final byte[] QUEUE = DirectGet.QUEUE.getBytes(StandardCharsets.US_ASCII);
+
+    private final StreamHost host;
+    private final LaneReceiver receiver;
+
+    /** Subject, reply subject, headers and payload. */
+    private final byte[] bytes;
+
+    private final int subjectLength;
+    private final int replyLength;
+    private final int headersLength;
+
+    /** Copies {@code request}, which {@code receiver} can answer. */
+    public HeldGet(StreamHost host, LaneReceiver receiver, Message request) {
+        this.host = host;
+        this.receiver = receiver;
+        this.subjectLength = request.subjectLength();
+        this.replyLength = request.replyLength();
+        this.headersLength = request.headersLength();
+        this.bytes = ByteBuffer.allocate(subjectLength + replyLength + request.bodyLength())
+                .put(request.subjectBuffer(), request.subjectOffset(), subjectLength)
+                .put(request.buffer(), request.replyOffset(), replyLength)
+                .put(request.buffer(), request.bodyOffset(), request.bodyLength())
+                .array();
+    }
+
+    /** About how much memory holding it takes. */
+    public int memoryBytes() {
+        return OVERHEAD_BYTES + bytes.length;
+    }
+
+    /** Answers from the store as it is now. If the store throws, the client is told to ask again: a part of a batch may have been sent. */
+    public void answer() {
+        int body = subjectLength + replyLength;
+        Message request = new Message();
+        request.point(bytes, 0, subjectLength, subjectLength, replyLength);
+        request.body(body, headersLength, bytes.length - body);
+        try {
+            receiver.receive(request);
+        } catch (RuntimeException e) {
+            status(DirectGet.NO_RESPONDERS);
+            throw e;
+        }
+    }
+
+    /** Gives the request to another member of the queue group, which its holder has left; without one it has no responders. */
+    public void passOn() {
+        byte[] subject = Arrays.copyOf(bytes, subjectLength);
+        if (!host.publisher().hasInterest(subject, QUEUE) || publishTo(subject) == 0) {
+            status(DirectGet.NO_RESPONDERS);
+        }
+    }
+
+    private int publishTo(byte[] subject) {
+        int body = subjectLength + replyLength;
+        return host.publisher()
+                .publish(host.outbound()
+                        .to(subject)
+                        .reply(bytes, subjectLength, replyLength)
+                        .openBody(headersLength, bytes.length - body - headersLength)
+                        .put(bytes, body, bytes.length - body)
+                        .close());
+    }
+
+    /** Answers that too many requests are held. */
+    public void refuse() {
+        status(DirectGetBatch.TOO_MANY_REQUESTS);
+    }
+
+    private void status(byte[] status) {
+        host.publisher()
+                .publish(host.outbound().to(bytes, subjectLength, replyLength).body(status, new byte[0]));
+    }
+}
