@@ -16,12 +16,13 @@ final class AccountRenewal {
     private final BrokerClock clock;
     private final ServerLog log;
     private final Runnable renew;
-    private final ExecutorService worker = OccasionalThread.named("nats-accounts");
+    private final ExecutorService worker;
     private Timers.@Nullable Timer timer;
 
     /** @param renew reads the accounts again; takes too long for the lane */
-    AccountRenewal(ControlLane control, BrokerClock clock, ServerLog log, Runnable renew) {
+    AccountRenewal(Machine machine, ControlLane control, BrokerClock clock, ServerLog log, Runnable renew) {
         this.control = control;
+        this.worker = machine.occasionalThread("nats-accounts");
         this.clock = clock;
         this.log = log;
         this.renew = renew;

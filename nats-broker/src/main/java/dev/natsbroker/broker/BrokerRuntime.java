@@ -4,7 +4,6 @@ import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.auth.Authenticator;
 import dev.natsbroker.broker.auth.ProxiedAuthenticator;
 import dev.natsbroker.broker.config.BrokerOptions;
-import dev.natsbroker.broker.config.EngineOptions;
 import dev.natsbroker.broker.config.OptionsDifference;
 import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.disk.Disk;
@@ -25,7 +24,7 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.system.Administration;
 import dev.natsbroker.broker.transport.BindFailedException;
 import dev.natsbroker.broker.transport.ClientListener;
-import dev.natsbroker.broker.transport.EventLoops;
+import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.transport.TlsSetup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -35,7 +34,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.random.RandomGenerator;
@@ -52,6 +50,7 @@ final class BrokerRuntime implements BrokerView {
     private final ServerLog log;
     private final RandomGenerator random;
     private final Disk disk;
+    private final Machine machine;
     private final Interceptors interceptors;
     private final ReentrantLock lifecycle = new ReentrantLock();
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -64,7 +63,7 @@ final class BrokerRuntime implements BrokerView {
     private final @Nullable TlsSetup tls;
 
     private final MemoryWatch memory;
-    private final EventLoops loops;
+    private final Network network;
     private final ExecutorService authExecutor;
     private final ControlLane control;
     private final AccountRenewal renewal;
@@ -90,13 +89,11 @@ final class BrokerRuntime implements BrokerView {
             RandomGenerator random,
             ServerLog log,
             Disk disk,
+            Machine machine,
             Interceptors interceptors,
             @Nullable Runnable reloadOnRequest) {
-        this.authExecutor = Executors.newSingleThreadExecutor(task -> {
-            Thread thread = new Thread(task, "nats-auth");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.authExecutor = machine.thread("nats-auth");
+        this.machine = machine;
         this.logins = LoginServices.of(given, clock, random, log, authExecutor);
         this.serverId = logins.serverId();
         Preparation prepared = Preparation.of(given, clock, random, log, authExecutor, disk, logins);
@@ -115,15 +112,10 @@ final class BrokerRuntime implements BrokerView {
         this.memory = new MemoryWatch(clock);
         this.optionsLoadedAt = startedAt;
         this.accountSetup = new AccountSetup(options, random);
-        EngineOptions engine = options.engine();
-        int loopCount = engine.eventLoops() > 0
-                ? engine.eventLoops()
-                : EventLoops.automaticCount(Runtime.getRuntime().availableProcessors());
-        this.loops =
-                new EventLoops("nats", loopCount, engine.transport() != EngineOptions.Transport.NIO, clock, random);
+        this.network = machine.network(options.engine(), clock, random);
         this.control = ControlLane.start(
-                loops.contexts().get(0).publishingThreads(), clock, random, new LaneFailures(log, memory));
-        this.renewal = new AccountRenewal(control, clock, log, this::renewAccounts);
+                machine, network.contexts().get(0).publishingThreads(), clock, random, new LaneFailures(log, memory));
+        this.renewal = new AccountRenewal(machine, control, clock, log, this::renewAccounts);
         AccountFinder finder = logins.finder();
         if (finder != null) {
             finder.connect(renewal.worker(), this::renewAccounts, () -> authenticator.users());
@@ -147,17 +139,17 @@ final class BrokerRuntime implements BrokerView {
             startMonitoring();
             logins.requests()
                     .connect(accounts(), control, new LaneFailures(log, memory), LoginServices.patience(options));
-            webSocket.open(options, loops, clients, log, interceptors);
+            webSocket.open(options, network, clients, log, interceptors);
             system = SystemService.start(
-                    this, control, pages, random, log, new LaneFailures(log, memory), administration());
+                    this, machine, control, pages, random, log, new LaneFailures(log, memory), administration());
             ClusterService others = options.hasOtherServers()
-                    ? ClusterService.open(this, loops, webSocket, random, log, authExecutor)
+                    ? ClusterService.open(this, network, webSocket, random, log, authExecutor)
                     : null;
             cluster = others;
             ClientListener bound = ClientListener.bind(
                     options.listen().host(),
                     Math.max(0, options.listen().port()),
-                    loops,
+                    network,
                     clients,
                     tls,
                     options.listen().proxyProtocol(),
@@ -340,7 +332,7 @@ final class BrokerRuntime implements BrokerView {
         }
         renewal.close();
         control.close();
-        loops.close();
+        network.close();
     }
 
     private void tellThatLeaving(String how) {
@@ -449,7 +441,7 @@ final class BrokerRuntime implements BrokerView {
 
     @Override
     public List<LoopContext> loops() {
-        return loops.contexts();
+        return network.contexts();
     }
 
     @Override
@@ -489,7 +481,11 @@ final class BrokerRuntime implements BrokerView {
 
     /** The network transport that runs, for the log. */
     String transport() {
-        return loops.transport();
+        return network.transport();
+    }
+
+    Machine machine() {
+        return machine;
     }
 
     BrokerClock clock() {

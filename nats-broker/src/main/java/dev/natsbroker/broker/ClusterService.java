@@ -20,7 +20,7 @@ import dev.natsbroker.broker.config.LeafNodeOptions;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.protocol.ServerInfo;
 import dev.natsbroker.broker.runtime.ServerLog;
-import dev.natsbroker.broker.transport.EventLoops;
+import dev.natsbroker.broker.transport.Network;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,13 +52,13 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
         }
     }
 
-    private ClusterService(BrokerRuntime broker, EventLoops loops, PeerHost host) {
+    private ClusterService(BrokerRuntime broker, Network network, PeerHost host) {
         this.broker = broker;
         this.host = host;
         BrokerOptions options = broker.options();
-        this.routes = options.cluster().enabled() ? openRoutes(loops) : null;
-        this.leafNodes = options.leafNodes().enabled() ? openLeafNodes(loops) : null;
-        this.gateways = options.gateway().enabled() ? openGateways(loops) : null;
+        this.routes = options.cluster().enabled() ? openRoutes(network) : null;
+        this.leafNodes = options.leafNodes().enabled() ? openLeafNodes(network) : null;
+        this.gateways = options.gateway().enabled() ? openGateways(network) : null;
         if (gateways != null && routes != null) {
             routes.routes().gatewayReplies(gateways.gateways().replies());
         }
@@ -67,13 +67,13 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
     /** Opens the ports that the configuration asks for. */
     static ClusterService open(
             BrokerRuntime broker,
-            EventLoops loops,
+            Network network,
             WebSocketPort webSocket,
             RandomGenerator random,
             ServerLog log,
             Executor slowLogins) {
         PeerHost host = new PeerHost(broker.clock(), log, random, broker.clients()::nextId, slowLogins);
-        ClusterService opened = new ClusterService(broker, loops, host);
+        ClusterService opened = new ClusterService(broker, network, host);
         LeafService leafNodes = opened.leafNodes;
         if (leafNodes != null && leafNodes.address() != null) {
             webSocket.acceptLeafNodes(leafNodes.nodes()::accept);
@@ -81,9 +81,9 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
         return opened;
     }
 
-    private RouteService openRoutes(EventLoops loops) {
+    private RouteService openRoutes(Network network) {
         ClusterOptions cluster = broker.options().cluster();
-        RouteService opened = RouteService.open(broker.options(), self(broker), broker.accounts(), loops, host, this);
+        RouteService opened = RouteService.open(broker.options(), self(broker), broker.accounts(), network, host, this);
         broker.accounts().watch(opened.routes()::accountAdded);
         ServerLog log = host.log();
         log.info("Listening for route connections on " + StartBanner.hostAndPort(cluster.host(), opened.address()));
@@ -91,7 +91,7 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
         return opened;
     }
 
-    private LeafService openLeafNodes(EventLoops loops) {
+    private LeafService openLeafNodes(Network network) {
         LeafNodeOptions options = broker.options().leafNodes();
         Authenticator ofLeafNodes = options.users().isEmpty()
                 ? null
@@ -100,7 +100,7 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
                 broker.options(),
                 self(broker),
                 broker.accounts(),
-                loops,
+                network,
                 host,
                 () -> ofLeafNodes == null ? broker.authenticator() : ofLeafNodes,
                 this::clusterName);
@@ -112,10 +112,10 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
         return opened;
     }
 
-    private GatewayService openGateways(EventLoops loops) {
+    private GatewayService openGateways(Network network) {
         GatewayOptions options = broker.options().gateway();
         GatewayService opened =
-                GatewayService.open(broker.options(), self(broker), broker.accounts(), loops, host, this);
+                GatewayService.open(broker.options(), self(broker), broker.accounts(), network, host, this);
         broker.accounts().watch(opened.gateways()::accountAdded);
         host.log().info("Gateway name is " + options.name());
         host.log()

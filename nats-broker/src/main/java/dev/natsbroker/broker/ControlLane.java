@@ -16,8 +16,12 @@ import java.util.random.RandomGenerator;
  */
 record ControlLane(Lane lane, LanePublisher publishers) implements AutoCloseable {
     static ControlLane start(
-            PublishingThreads threads, BrokerClock clock, RandomGenerator random, LaneFailures failures) {
-        Lane lane = Lane.start("nats-control", clock, failure -> failures.report("A task of nats-control", failure));
+            Machine machine,
+            PublishingThreads threads,
+            BrokerClock clock,
+            RandomGenerator random,
+            LaneFailures failures) {
+        Lane lane = machine.lane("nats-control", clock, failure -> failures.report("A task of nats-control", failure));
         LanePublisher publishers = new LanePublisher(threads, random);
         lane.execute(() -> lane.atBatchEnd(publishers::flush));
         return new ControlLane(lane, publishers);

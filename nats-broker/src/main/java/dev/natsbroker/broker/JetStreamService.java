@@ -127,7 +127,7 @@ final class JetStreamService implements JetStreamView {
         Replication replication =
                 options.hasJetStreamCluster() ? new Replication(broker, controlLane, random, log, disk) : null;
         ClusterNode node = replication == null ? null : nodeOf(engine, replication, defaultStore);
-        ExecutorService writer = OccasionalThread.named("nats-js-answers");
+        ExecutorService writer = broker.machine().occasionalThread("nats-js-answers");
         JetStreamApi api = control.ask(() -> {
                     Nuid ids = new Nuid(random);
                     JetStreamApi made = new JetStreamApi(

@@ -96,8 +96,8 @@ public final class NatsBrokerBuilder {
      */
     public NatsBroker start() {
         try {
-            BrokerRuntime runtime =
-                    new BrokerRuntime(options, clock, randomOrDefault(), logOrDefault(), disk, interceptors, reload);
+            BrokerRuntime runtime = new BrokerRuntime(
+                    options, clock, randomOrDefault(), logOrDefault(), disk, new Machine(), interceptors, reload);
             runtime.start();
             return new NatsBroker(runtime);
         } catch (IllegalArgumentException e) {

@@ -20,13 +20,14 @@ record SystemService(SystemServices services, ExecutorService worker) implements
     /** @param administration what requests can change */
     static SystemService start(
             BrokerView view,
+            Machine machine,
             ControlLane control,
             SharedPages pages,
             RandomGenerator random,
             ServerLog log,
             LaneFailures failures,
             Administration administration) {
-        ExecutorService worker = OccasionalThread.named("nats-system");
+        ExecutorService worker = machine.occasionalThread("nats-system");
         LaneIntake intake = new LaneIntake(
                 control.lane(),
                 WAITING_MESSAGES_MAX,

@@ -11,7 +11,7 @@ import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.protocol.ServerInfo;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
-import dev.natsbroker.broker.transport.EventLoops;
+import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.transport.TlsSetup;
 import dev.natsbroker.broker.websocket.LeafNodeAcceptor;
 import dev.natsbroker.broker.websocket.WebSocketListener;
@@ -66,14 +66,14 @@ final class WebSocketPort {
     }
 
     /** Opens the port; clients are served from {@link #accept()} on. */
-    void open(BrokerOptions options, EventLoops loops, Clients clients, ServerLog log, Interceptors interceptors) {
+    void open(BrokerOptions options, Network network, Clients clients, ServerLog log, Interceptors interceptors) {
         Prepared ready = prepared;
         if (ready == null) {
             return;
         }
         WebSocketOptions webSocket = options.webSocket();
         WebSocketListener bound =
-                WebSocketListener.bind(webSocket, loops, clients, log, ready.tls(), interceptors.channels());
+                WebSocketListener.bind(webSocket, network, clients, log, ready.tls(), interceptors.channels());
         listener = bound;
         log.info("Listening for websocket clients on " + (ready.tls() == null ? "ws" : "wss") + "://"
                 + StartBanner.hostAndPort(webSocket.host(), bound.address()));

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.cluster;
 
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.runtime.Timers;
-import dev.natsbroker.broker.transport.SocketDialer;
+import dev.natsbroker.broker.transport.Network;
 import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +40,7 @@ public final class Dialer {
 
     private final LoopContext owner;
     private final LoopContext connections;
-    private final SocketDialer sockets;
+    private final Network network;
     private final RandomGenerator random;
     private final Target target;
     private final long pauseNanos;
@@ -63,14 +63,14 @@ public final class Dialer {
     public Dialer(
             LoopContext owner,
             LoopContext connections,
-            SocketDialer sockets,
+            Network network,
             RandomGenerator random,
             long pauseNanos,
             boolean doublesPauses,
             Target target) {
         this.owner = owner;
         this.connections = connections;
-        this.sockets = sockets;
+        this.network = network;
         this.random = random;
         this.pauseNanos = pauseNanos;
         this.doublesPauses = doublesPauses;
@@ -104,7 +104,7 @@ public final class Dialer {
             isBusy = false;
             return;
         }
-        sockets.dial(connections, target.host(), target.port(), TIMEOUT, new SocketDialer.Caller() {
+        network.dial(connections, target.host(), target.port(), TIMEOUT, new Network.Caller() {
             @Override
             public void connected(Channel channel, LoopContext loop) {
                 // First: the connection may end at once, and has to be made again then.

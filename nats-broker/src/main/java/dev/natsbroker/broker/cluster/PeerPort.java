@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.cluster;
 
 import dev.natsbroker.broker.transport.BindFailedException;
-import dev.natsbroker.broker.transport.EventLoops;
+import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.transport.SocketListener;
 import java.net.InetSocketAddress;
 import java.util.function.Consumer;
@@ -11,10 +11,13 @@ public final class PeerPort implements AutoCloseable {
     private final SocketListener listener;
     private Consumer<PeerSocket> acceptor = socket -> {};
 
-    private PeerPort(String host, int port, EventLoops loops) {
+    private PeerPort(String host, int port, Network network) {
         try {
             this.listener = SocketListener.bind(
-                    host, Math.max(0, port), loops, (channel, loop) -> acceptor.accept(new PeerSocket(channel, loop)));
+                    host,
+                    Math.max(0, port),
+                    network,
+                    (channel, loop) -> acceptor.accept(new PeerSocket(channel, loop)));
         } catch (RuntimeException e) {
             throw BindFailedException.of(host, port, e);
         }
@@ -25,8 +28,8 @@ public final class PeerPort implements AutoCloseable {
      *
      * @throws BindFailedException if the address cannot be listened on
      */
-    public static PeerPort open(String host, int port, EventLoops loops) {
-        return new PeerPort(host, port, loops);
+    public static PeerPort open(String host, int port, Network network) {
+        return new PeerPort(host, port, network);
     }
 
     /** The address that is listened on. */

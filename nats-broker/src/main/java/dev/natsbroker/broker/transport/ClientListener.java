@@ -28,14 +28,14 @@ public final class ClientListener implements AutoCloseable {
     public static ClientListener bind(
             String host,
             int port,
-            EventLoops loops,
+            Network network,
             Clients clients,
             @Nullable TlsSetup tls,
             boolean proxied,
             ChannelInterceptor interceptor) {
-        Acceptor acceptor = new Acceptor(loops, clients, interceptor, proxied, tls);
+        Acceptor acceptor = new Acceptor(network, clients, interceptor, proxied, tls);
         try {
-            return new ClientListener(SocketListener.bind(host, port, loops, acceptor), acceptor);
+            return new ClientListener(SocketListener.bind(host, port, network, acceptor), acceptor);
         } catch (RuntimeException e) {
             throw BindFailedException.of(host, port, e);
         }
@@ -43,19 +43,19 @@ public final class ClientListener implements AutoCloseable {
 
     /** Makes a client of each socket. */
     private static final class Acceptor implements SocketListener.Acceptor {
-        private final EventLoops loops;
+        private final Network network;
         private final Clients clients;
         private final ChannelInterceptor interceptor;
         private final boolean proxied;
         private volatile @Nullable TlsSetup tls;
 
         Acceptor(
-                EventLoops loops,
+                Network network,
                 Clients clients,
                 ChannelInterceptor interceptor,
                 boolean proxied,
                 @Nullable TlsSetup tls) {
-            this.loops = loops;
+            this.network = network;
             this.clients = clients;
             this.interceptor = interceptor;
             this.proxied = proxied;
@@ -68,11 +68,7 @@ public final class ClientListener implements AutoCloseable {
             TlsSetup setup = tls;
             channel.pipeline().addFirst("nats", client);
             if (setup == null) {
-                if (loops.sharesReadBuffers()) {
-                    channel.config().setRecvByteBufAllocator(loops.readBufferOf(channel.eventLoop()));
-                } else {
-                    SocketListener.keepReadBuffers(channel);
-                }
+                network.shareReadBuffer(channel);
                 open(channel, client, null, loop);
             } else {
                 open(channel, client, TlsGate.before(channel, setup, client, loop.timers()), loop);

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.transport;
 import dev.natsbroker.broker.config.EngineOptions;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.runtime.BrokerClock;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
@@ -22,7 +23,7 @@ import reactor.netty.resources.LoopResources;
  * The event loops of a broker, each with what its connections share. Threads are daemons named {@code nats-...} and end with
  * {@link #close()}.
  */
-public final class EventLoops implements AutoCloseable {
+public final class EventLoops implements Network {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private final LoopResources resources;
@@ -80,6 +81,7 @@ public final class EventLoops implements AutoCloseable {
     }
 
     /** The transport that the loops run on: {@code epoll}, {@code kqueue} or {@code nio}. */
+    @Override
     public String transport() {
         String channel = resources
                 .onChannelClass(ServerSocketChannel.class, resources.onServer(preferNative))
@@ -121,12 +123,26 @@ public final class EventLoops implements AutoCloseable {
         return context;
     }
 
-    /** Whether connections may read into the buffer of their loop. */
-    boolean sharesReadBuffers() {
-        return sharesReadBuffers;
+    @Override
+    public Channel listen(String host, int port, SocketListener.Acceptor acceptor) {
+        return SocketListener.open(host, port, this, acceptor);
     }
 
-    LoopReadBuffer readBufferOf(EventLoop loop) {
+    @Override
+    public void dial(LoopContext loop, String host, int port, Duration timeout, Caller caller) {
+        new SocketDialer(this).dial(loop, host, port, timeout, caller);
+    }
+
+    @Override
+    public void shareReadBuffer(Channel channel) {
+        if (sharesReadBuffers) {
+            channel.config().setRecvByteBufAllocator(readBufferOf(channel.eventLoop()));
+        } else {
+            SocketListener.keepReadBuffers(channel);
+        }
+    }
+
+    private LoopReadBuffer readBufferOf(EventLoop loop) {
         LoopReadBuffer buffer = readBuffers.get(loop);
         if (buffer == null) {
             throw new IllegalStateException("Not a loop of this broker: " + loop);
@@ -134,7 +150,7 @@ public final class EventLoops implements AutoCloseable {
         return buffer;
     }
 
-    /** All loops, in the order of their numbers. */
+    @Override
     public List<LoopContext> contexts() {
         return contexts;
     }

@@ -9,30 +9,21 @@ import reactor.netty.resources.ConnectionProvider;
 import reactor.netty.tcp.TcpClient;
 
 /** Connects to other servers. Thread-safe. */
-public final class SocketDialer {
+final class SocketDialer {
     private final EventLoops loops;
 
     /** @param loops serve the connections */
-    public SocketDialer(EventLoops loops) {
+    SocketDialer(EventLoops loops) {
         this.loops = loops;
     }
 
-    /** Takes over what comes of an attempt to connect. */
-    public interface Caller {
-        /** Takes over {@code channel}, on its event loop. Nothing is read before this returns. */
-        void connected(Channel channel, LoopContext loop);
-
-        /** There is no connection; {@code why} says the reason. On any thread. */
-        void failed(String why);
-    }
-
     /** Connects to {@code host}, a name or an address, within {@code timeout}; {@code loop} serves the connection. */
-    public void dial(LoopContext loop, String host, int port, Duration timeout, Caller caller) {
+    void dial(LoopContext loop, String host, int port, Duration timeout, Network.Caller caller) {
         // A connection belongs to the loop on which it was asked for.
         loop.tryExecute(() -> connect(host, port, timeout, caller));
     }
 
-    private void connect(String host, int port, Duration timeout, Caller caller) {
+    private void connect(String host, int port, Duration timeout, Network.Caller caller) {
         if (loops.resources().isDisposed()) {
             return; // the broker stops, and some loops have ended already
         }

@@ -10,7 +10,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import reactor.core.publisher.Mono;
 import reactor.netty.Connection;
-import reactor.netty.DisposableServer;
 import reactor.netty.tcp.TcpServer;
 
 /**
@@ -30,9 +29,9 @@ public final class SocketListener implements AutoCloseable {
     private static final RecvByteBufAllocator KEPT_READ_BUFFERS =
             new AdaptiveRecvByteBufAllocator(1 << 10, 4 << 10, LoopContext.READ_SIZE).maxMessagesPerRead(1);
 
-    private final DisposableServer server;
+    private final Channel server;
 
-    private SocketListener(DisposableServer server) {
+    private SocketListener(Channel server) {
         this.server = server;
     }
 
@@ -48,7 +47,12 @@ public final class SocketListener implements AutoCloseable {
      *
      * @throws RuntimeException if the address cannot be listened on, see {@link BindFailedException}
      */
-    public static SocketListener bind(String host, int port, EventLoops loops, Acceptor acceptor) {
+    public static SocketListener bind(String host, int port, Network network, Acceptor acceptor) {
+        return new SocketListener(network.listen(host, port, acceptor));
+    }
+
+    /** Opens a socket of the system, see {@link Network#listen}. */
+    static Channel open(String host, int port, EventLoops loops, Acceptor acceptor) {
         TcpServer server = TcpServer.create()
                 .runOn(loops.resources(), loops.preferNative())
                 .bindAddress(() -> new InetSocketAddress(host, port))
@@ -61,7 +65,7 @@ public final class SocketListener implements AutoCloseable {
                 .doOnChannelInit(loops.sockets().tracker())
                 .doOnConnection(accepted -> accept(accepted, loops, acceptor))
                 .handle((in, out) -> Mono.never());
-        return new SocketListener(server.bindNow(BIND_TIMEOUT));
+        return server.bindNow(BIND_TIMEOUT).channel();
     }
 
     private static void accept(Connection accepted, EventLoops loops, Acceptor acceptor) {
@@ -77,17 +81,17 @@ public final class SocketListener implements AutoCloseable {
 
     /** The address that is listened on. */
     public InetSocketAddress address() {
-        return (InetSocketAddress) server.address();
+        return (InetSocketAddress) server.localAddress();
     }
 
     /** Begins to accept sockets. Those that came since {@link #bind} wait in the system's queue until now. */
     public void accept() {
-        server.channel().config().setAutoRead(true);
+        server.config().setAutoRead(true);
     }
 
     /** Stops listening; open connections stay. */
     @Override
     public void close() {
-        server.channel().close().syncUninterruptibly();
+        server.close().syncUninterruptibly();
     }
 }

@@ -5,7 +5,7 @@ import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.transport.BindFailedException;
 import dev.natsbroker.broker.transport.ChannelInterceptor;
-import dev.natsbroker.broker.transport.EventLoops;
+import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.transport.SocketListener;
 import dev.natsbroker.broker.transport.TlsSetup;
 import java.net.InetSocketAddress;
@@ -30,7 +30,7 @@ public final class WebSocketListener implements AutoCloseable {
      */
     public static WebSocketListener bind(
             WebSocketOptions options,
-            EventLoops loops,
+            Network network,
             Clients clients,
             ServerLog log,
             @Nullable TlsSetup tls,
@@ -38,7 +38,7 @@ public final class WebSocketListener implements AutoCloseable {
         WebSocketAcceptor acceptor = new WebSocketAcceptor(options, clients, log, interceptor, tls);
         int port = Math.max(0, options.port());
         try {
-            return new WebSocketListener(SocketListener.bind(options.host(), port, loops, acceptor), acceptor);
+            return new WebSocketListener(SocketListener.bind(options.host(), port, network, acceptor), acceptor);
         } catch (RuntimeException e) {
             throw BindFailedException.ofWebSocket(options.host(), port, e);
         }

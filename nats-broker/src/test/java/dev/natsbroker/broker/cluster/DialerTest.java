@@ -4,7 +4,6 @@ import dev.natsbroker.broker.conformance.Await;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.runtime.ManualClock;
 import dev.natsbroker.broker.transport.EventLoops;
-import dev.natsbroker.broker.transport.SocketDialer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -63,8 +62,7 @@ class DialerTest {
     @Test
     void shouldConnectAgainWhenAConnectionEndsAtOnce() {
         LoopContext loop = loops.contexts().get(0);
-        dialer.set(
-                new Dialer(loop, loop, new SocketDialer(loops), new Random(1), 1_000_000_000, false, new ShortLived()));
+        dialer.set(new Dialer(loop, loop, loops, new Random(1), 1_000_000_000, false, new ShortLived()));
 
         loop.run(() -> dialer.get().start(0));
 

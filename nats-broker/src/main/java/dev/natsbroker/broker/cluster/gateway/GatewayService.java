@@ -9,9 +9,8 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.GatewayOptions;
 import dev.natsbroker.broker.link.LinkLimits;
 import dev.natsbroker.broker.transport.BindFailedException;
-import dev.natsbroker.broker.transport.EventLoops;
+import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.transport.PeerTls;
-import dev.natsbroker.broker.transport.SocketDialer;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Objects;
@@ -43,18 +42,13 @@ public final class GatewayService implements AutoCloseable {
             BrokerOptions options,
             PeerInfo self,
             Accounts accounts,
-            EventLoops loops,
+            Network network,
             PeerHost host,
             GatewayEvents events) {
         GatewayOptions gateway = options.gateway();
-        PeerPort port = PeerPort.open(gateway.host(), gateway.port(), loops);
+        PeerPort port = PeerPort.open(gateway.host(), gateway.port(), network);
         Gateways gateways = new Gateways(
-                host,
-                accounts,
-                loops.contexts(),
-                new SocketDialer(loops),
-                settings(options, self, port.address(), host),
-                events);
+                host, accounts, network.contexts(), network, settings(options, self, port.address(), host), events);
         return new GatewayService(port, self, host, gateways);
     }
 

@@ -17,7 +17,7 @@ import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.runtime.ServerLog;
-import dev.natsbroker.broker.transport.SocketDialer;
+import dev.natsbroker.broker.transport.Network;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -55,7 +55,7 @@ public final class Gateways {
     private final Accounts accounts;
     private final LoopContext owner;
     private final List<LoopContext> loops;
-    private final SocketDialer sockets;
+    private final Network network;
     private volatile GatewaySettings settings;
     private final GatewayEvents events;
     private final byte[] replyPrefix;
@@ -74,14 +74,14 @@ public final class Gateways {
             PeerHost host,
             Accounts accounts,
             List<LoopContext> loops,
-            SocketDialer sockets,
+            Network network,
             GatewaySettings settings,
             GatewayEvents events) {
         this.host = host;
         this.accounts = accounts;
         this.owner = loops.get(0);
         this.loops = loops;
-        this.sockets = sockets;
+        this.network = network;
         this.settings = settings;
         this.events = events;
         this.replyPrefix =
@@ -300,7 +300,7 @@ public final class Gateways {
     Dialer dialer(RemoteCluster target) {
         LoopContext serving = loops.get(nextLoop++ % loops.size());
         return new Dialer(
-                owner, serving, sockets, host.random(), PAUSE_NANOS, options().connectBackoff(), target);
+                owner, serving, network, host.random(), PAUSE_NANOS, options().connectBackoff(), target);
     }
 
     // ---- changes from outside ----

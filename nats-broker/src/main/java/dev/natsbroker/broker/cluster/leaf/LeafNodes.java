@@ -15,7 +15,7 @@ import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
-import dev.natsbroker.broker.transport.SocketDialer;
+import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.transport.TlsSetup;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class LeafNodes {
     private final Accounts accounts;
     private final LoopContext owner;
     private final List<LoopContext> loops;
-    private final SocketDialer sockets;
+    private final Network network;
     private final LeafSettings settings;
     private volatile @Nullable TlsSetup tls;
     private final List<LeafNode> open = new CopyOnWriteArrayList<>();
@@ -67,14 +67,14 @@ public final class LeafNodes {
             PeerHost host,
             Accounts accounts,
             List<LoopContext> loops,
-            SocketDialer sockets,
+            Network network,
             LeafSettings settings,
             @Nullable TlsSetup tls) {
         this.host = host;
         this.accounts = accounts;
         this.owner = loops.get(0);
         this.loops = loops;
-        this.sockets = sockets;
+        this.network = network;
         this.settings = settings;
         this.tls = tls;
     }
@@ -257,7 +257,7 @@ public final class LeafNodes {
     Dialer dialer(LeafRemote remote) {
         LoopContext serving = loops.get(nextLoop++ % loops.size());
         return new Dialer(
-                owner, serving, sockets, host.random(), options().reconnect().toNanos(), false, remote);
+                owner, serving, network, host.random(), options().reconnect().toNanos(), false, remote);
     }
 
     // ---- changes from outside ----

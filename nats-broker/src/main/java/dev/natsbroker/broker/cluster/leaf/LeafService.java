@@ -14,8 +14,7 @@ import dev.natsbroker.broker.config.LeafRemoteOptions;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.link.LinkLimits;
 import dev.natsbroker.broker.transport.BindFailedException;
-import dev.natsbroker.broker.transport.EventLoops;
-import dev.natsbroker.broker.transport.SocketDialer;
+import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.transport.TlsDialer;
 import dev.natsbroker.broker.transport.TlsSetup;
 import java.io.IOException;
@@ -59,12 +58,12 @@ public final class LeafService implements AutoCloseable {
             BrokerOptions options,
             PeerInfo self,
             Accounts accounts,
-            EventLoops loops,
+            Network network,
             PeerHost host,
             Supplier<Authenticator> authenticator,
             Supplier<@Nullable String> cluster) {
         LeafNodeOptions leafs = options.leafNodes();
-        PeerPort port = leafs.port() == 0 ? null : PeerPort.open(leafs.host(), leafs.port(), loops);
+        PeerPort port = leafs.port() == 0 ? null : PeerPort.open(leafs.host(), leafs.port(), network);
         String domain = options.jetStream().domain();
         PeerInfo info = self.with("host", leafs.host())
                 .with("port", port == null ? 0 : port.address().getPort())
@@ -73,8 +72,8 @@ public final class LeafService implements AutoCloseable {
         LeafNodes nodes = new LeafNodes(
                 host,
                 accounts,
-                loops.contexts(),
-                new SocketDialer(loops),
+                network.contexts(),
+                network,
                 new LeafSettings(
                         leafs,
                         info,

@@ -13,9 +13,8 @@ import dev.natsbroker.broker.config.TimingOptions;
 import dev.natsbroker.broker.link.LinkLimits;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.transport.BindFailedException;
-import dev.natsbroker.broker.transport.EventLoops;
+import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.transport.PeerTls;
-import dev.natsbroker.broker.transport.SocketDialer;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -54,19 +53,19 @@ public final class RouteService implements AutoCloseable {
             BrokerOptions options,
             PeerInfo self,
             Accounts accounts,
-            EventLoops loops,
+            Network network,
             PeerHost host,
             RouteEvents events) {
         ClusterOptions cluster = options.cluster();
-        List<LoopContext> contexts = loops.contexts();
-        PeerPort port = PeerPort.open(cluster.host(), cluster.port(), loops);
+        List<LoopContext> contexts = network.contexts();
+        PeerPort port = PeerPort.open(cluster.host(), cluster.port(), network);
         RouteSettings settings = settings(options, self, port.address(), host);
         // The cluster of a super-cluster is known by the name that others have for it.
         String configured = cluster.name() == null ? options.gateway().name() : cluster.name();
         ClusterName name = configured == null
                 ? new ClusterName(randomName(host.random()), true)
                 : new ClusterName(configured, false);
-        Routes routes = new Routes(host, accounts, contexts, new SocketDialer(loops), settings, name, events);
+        Routes routes = new Routes(host, accounts, contexts, network, settings, name, events);
         return new RouteService(port, self, host, routes, requests(cluster));
     }
 

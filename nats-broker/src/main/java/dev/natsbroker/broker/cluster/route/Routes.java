@@ -14,7 +14,7 @@ import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.runtime.ServerLog;
-import dev.natsbroker.broker.transport.SocketDialer;
+import dev.natsbroker.broker.transport.Network;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -51,7 +51,7 @@ public final class Routes {
     private final Accounts accounts;
     private final LoopContext owner;
     private final List<LoopContext> loops;
-    private final SocketDialer sockets;
+    private final Network network;
     private final RouteEvents events;
     private volatile RouteSettings settings;
     private final Map<String, ClusterPeer> peers = new LinkedHashMap<>();
@@ -73,7 +73,7 @@ public final class Routes {
             PeerHost host,
             Accounts accounts,
             List<LoopContext> loops,
-            SocketDialer sockets,
+            Network network,
             RouteSettings settings,
             ClusterName name,
             RouteEvents events) {
@@ -81,7 +81,7 @@ public final class Routes {
         this.accounts = accounts;
         this.owner = loops.get(0);
         this.loops = loops;
-        this.sockets = sockets;
+        this.network = network;
         this.settings = settings;
         this.name = name;
         this.info = new AtomicReference<>(settings.info());
@@ -374,7 +374,7 @@ public final class Routes {
         LoopContext serving = loops.get(nextLoop++ % loops.size());
         boolean doublesPauses =
                 settings.options().connectBackoff() || !target.request().isConfigured();
-        return new Dialer(owner, serving, sockets, host.random(), PAUSE_NANOS, doublesPauses, target);
+        return new Dialer(owner, serving, network, host.random(), PAUSE_NANOS, doublesPauses, target);
     }
 
     boolean isConnected(String serverId, RouteSlot slot) {
