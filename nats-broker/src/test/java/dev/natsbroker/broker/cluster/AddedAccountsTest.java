@@ -33,9 +33,9 @@ class AddedAccountsTest {
     void shouldKnowWhoListensInAnAccountThatOthersHadBefore() {
         SimulatedServer first = network.servers().get(0);
         add(first);
-        SimulatedClient receiver = new SimulatedClient("r", first, "X");
+        SimulatedClient receiver = network.connect("r", first, "X");
         receiver.subscribe("news", null);
-        receiver.sync();
+        network.awaitQuiet();
 
         network.servers().stream().skip(1).forEach(AddedAccountsTest::add);
 
@@ -59,17 +59,16 @@ class AddedAccountsTest {
             for (SimulatedServer to : network.servers()) {
                 // The interest of the pair before may still be on its way, so each pair has its own subject.
                 String subject = "news." + from.name() + "." + to.name();
-                SimulatedClient publisher = new SimulatedClient("p", from, "X");
-                SimulatedClient receiver = new SimulatedClient("r", to, "X");
+                SimulatedClient publisher = network.connect("p", from, "X");
+                SimulatedClient receiver = network.connect("r", to, "X");
                 receiver.subscribe(subject, null);
                 network.await(
                         "interest of " + to.name() + " at " + from.name(),
                         () -> from.subjects("X").contains(subject));
 
                 publisher.publish(subject, null, "hi");
-                publisher.publish(SimulatedClient.FENCE, null, subject);
 
-                receiver.readUntilFences(1, subject);
+                network.awaitQuiet();
                 assertThat(receiver.takeArrivals()).hasSize(1);
                 receiver.close();
                 publisher.close();

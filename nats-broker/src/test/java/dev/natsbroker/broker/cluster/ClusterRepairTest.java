@@ -2,7 +2,9 @@ package dev.natsbroker.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.transport.simulation.Line;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +21,8 @@ class ClusterRepairTest {
         SimulatedServer first = network.servers().get(0);
         network.pass(Duration.ofSeconds(5)); // beyond the first sign of life
 
-        first.relays().get(0).cutLast();
+        List<Line> pool = network.linesBetween(first, network.servers().get(2));
+        pool.get(pool.size() - 1).cut(Duration.ZERO, Duration.ZERO);
 
         assertThat(network.heal()).isLessThan(SOON);
     }

@@ -1,19 +1,23 @@
 package dev.natsbroker.broker.cluster;
 
-import dev.natsbroker.broker.conformance.RawClient;
+import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.transport.Network;
+import dev.natsbroker.broker.transport.simulation.Scheduler;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A client in a {@link SimulatedNetwork}, with what it listens to and what it got. */
-final class SimulatedClient {
-    /** Everybody listens to this subject, on which a publisher says that it has said everything. */
-    static final String FENCE = "fence";
-
-    private static final int FENCE_SID = 1;
-
+final class SimulatedClient extends ChannelInboundHandlerAdapter implements Network.Caller {
     /** A subscription. */
     record Listening(
             SimulatedClient client,
@@ -33,19 +37,42 @@ final class SimulatedClient {
     private final String name;
     private final SimulatedServer server;
     private final String account;
-    private final RawClient wire;
+    private final Scheduler scheduler;
+    private final StringBuilder unread = new StringBuilder();
     private final Map<Integer, Listening> all = new HashMap<>();
     private final List<Listening> present = new ArrayList<>();
     private final List<Arrival> arrivals = new ArrayList<>();
-    private int lastSid = FENCE_SID;
+    private @Nullable Channel channel;
+    private boolean hasLeft;
+    private int lastSid;
 
-    SimulatedClient(String name, SimulatedServer server, String account) {
+    SimulatedClient(String name, SimulatedServer server, String account, Scheduler scheduler) {
         this.name = name;
         this.server = server;
         this.account = account;
-        this.wire =
-                RawClient.connect(server.broker().port(), "\"user\":\"" + account + "\",\"pass\":\"" + account + "\"");
-        wire.send("SUB " + FENCE + " " + FENCE_SID + "\r\n");
+        this.scheduler = scheduler;
+    }
+
+    @Override
+    public void connected(Channel opened, LoopContext loop) {
+        channel = opened;
+        opened.pipeline().addLast(this);
+        send("CONNECT {\"verbose\":false,\"user\":\"" + account + "\",\"pass\":\"" + account + "\"}\r\n");
+    }
+
+    @Override
+    public void failed(String why) {
+        if (!hasLeft) {
+            scheduler.fail(this + ": " + why);
+        }
+    }
+
+    boolean isConnected() {
+        return channel != null;
+    }
+
+    private void send(String text) {
+        Objects.requireNonNull(channel).writeAndFlush(Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.US_ASCII)));
     }
 
     SimulatedServer server() {
@@ -65,65 +92,74 @@ final class SimulatedClient {
         Listening added = new Listening(this, lastSid, subject, queue);
         all.put(lastSid, added);
         present.add(added);
-        wire.send("SUB " + subject + (queue == null ? "" : " " + queue) + " " + lastSid + "\r\n");
+        send("SUB " + subject + (queue == null ? "" : " " + queue) + " " + lastSid + "\r\n");
         return added;
     }
 
     void unsubscribe(Listening gone) {
         present.remove(gone);
-        wire.send("UNSUB " + gone.sid() + "\r\n");
+        send("UNSUB " + gone.sid() + "\r\n");
     }
 
     void unsubscribeFromAll() {
         List.copyOf(present).forEach(this::unsubscribe);
-        wire.send("UNSUB " + FENCE_SID + "\r\n");
     }
 
     void publish(String subject, @Nullable String reply, String text) {
-        wire.send("PUB " + subject + (reply == null ? "" : " " + reply) + " " + text.length() + "\r\n" + text + "\r\n");
+        send("PUB " + subject + (reply == null ? "" : " " + reply) + " " + text.length() + "\r\n" + text + "\r\n");
     }
 
-    /** Waits until the server has done all that was asked of it. */
-    void sync() {
-        wire.send("PING\r\n");
-        String line = wire.readLine();
-        while (!line.equals("PONG")) {
-            take(line);
-            line = wire.readLine();
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object received) {
+        ByteBuf bytes = (ByteBuf) received;
+        unread.append(bytes.toString(StandardCharsets.US_ASCII));
+        bytes.release();
+        for (int used = takeOperation(); used > 0; used = takeOperation()) {
+            unread.delete(0, used);
         }
     }
 
-    /** Reads until {@code count} publishers have said {@code fence}. */
-    void readUntilFences(int count, String fence) {
-        int missing = count;
-        while (missing > 0) {
-            if (take(wire.readLine()).equals(fence)) {
-                missing--;
-            }
+    /** Returns the length of the first operation, 0 if it has not arrived as a whole. */
+    private int takeOperation() {
+        int end = unread.indexOf("\r\n");
+        if (end < 0) {
+            return 0;
         }
-    }
-
-    /** Returns the text if the line begins a fence, otherwise an empty one. */
-    private String take(String line) {
+        String line = unread.substring(0, end);
+        if (line.startsWith("MSG ")) {
+            return takeMessage(line.split(" "), end + 2);
+        }
         if (line.equals("PING")) {
-            wire.send("PONG\r\n");
-            return "";
+            send("PONG\r\n");
+        } else if (!line.startsWith("INFO ")) {
+            failed("got <" + line + ">");
         }
-        String[] words = line.split(" ");
-        if (!words[0].equals("MSG")) {
-            throw new AssertionError(this + " got <" + line + ">");
+        return end + 2;
+    }
+
+    private int takeMessage(String[] words, int start) {
+        int end = start + Integer.parseInt(words[words.length - 1]);
+        if (unread.length() < end + 2) {
+            return 0;
         }
-        int size = Integer.parseInt(words[words.length - 1]);
-        String text = new String(wire.receive(size + 2), java.nio.charset.StandardCharsets.US_ASCII).trim();
-        int sid = Integer.parseInt(words[2]);
-        if (sid == FENCE_SID) {
-            return text;
-        }
-        if (!words[1].equals(FENCE)) {
-            Listening listening = all.get(sid);
-            arrivals.add(new Arrival(listening, words[1], words.length > 4 ? words[3] : null, text));
-        }
-        return "";
+        Listening listening = Objects.requireNonNull(all.get(Integer.parseInt(words[2])));
+        arrivals.add(
+                new Arrival(listening, words[1], words.length > 4 ? words[3] : null, unread.substring(start, end)));
+        return end + 2;
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        failed("the server has closed the connection");
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        failed(cause.toString());
+    }
+
+    boolean hasArrivals() {
+        return !arrivals.isEmpty();
     }
 
     /** What has arrived since the last call. */
@@ -134,7 +170,8 @@ final class SimulatedClient {
     }
 
     void close() {
-        wire.close();
+        hasLeft = true;
+        Objects.requireNonNull(channel).close();
     }
 
     @Override

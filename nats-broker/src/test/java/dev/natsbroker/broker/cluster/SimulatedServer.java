@@ -1,45 +1,44 @@
 package dev.natsbroker.broker.cluster;
 
 import dev.natsbroker.broker.NatsBroker;
+import dev.natsbroker.broker.SimulatedMachine;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
-import dev.natsbroker.broker.conformance.LoopTurns;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.monitoring.ServersView;
-import dev.natsbroker.broker.runtime.ManualClock;
-import io.netty.channel.EventLoopGroup;
-import java.net.URI;
+import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.transport.simulation.Scheduler;
+import dev.natsbroker.broker.transport.simulation.SimulatedHost;
+import dev.natsbroker.broker.transport.simulation.Wires;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Random;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A server of a {@link SimulatedNetwork} that keeps its addresses and its configuration when another process takes its place. */
-final class SimulatedServer implements AutoCloseable {
+final class SimulatedServer {
+    static final int CLIENT_PORT = 4222;
+
     private final String name;
     private final String cluster;
-    private final ManualClock clock;
-    private final Relay routes;
-    private final Relay gateways;
-    private final Relay leafNodes;
-    private final long seed;
+    private final String address;
+    private final Wires wires;
+    private final Scheduler scheduler;
     private String conf = "";
-    private @Nullable NatsBroker broker;
+    private @Nullable Running running;
 
-    /** @param cluster the name of its cluster, which a server that stands alone shares with nobody */
-    SimulatedServer(String name, String cluster, ManualClock clock, EventLoopGroup loop, long seed) {
+    private record Running(SimulatedHost host, SimulatedMachine machine, NatsBroker broker) {}
+
+    SimulatedServer(String name, String cluster, String address, Wires wires) {
         this.name = name;
         this.cluster = cluster;
-        this.clock = clock;
-        this.routes = new Relay(loop);
-        this.gateways = new Relay(loop);
-        this.leafNodes = new Relay(loop);
-        this.seed = seed;
+        this.address = address;
+        this.wires = wires;
+        this.scheduler = wires.scheduler();
     }
 
     String name() {
@@ -50,21 +49,25 @@ final class SimulatedServer implements AutoCloseable {
         return cluster;
     }
 
+    boolean isLeafNode() {
+        return cluster.startsWith("L");
+    }
+
+    String address() {
+        return address;
+    }
+
     /** What others name in their configuration to connect to this server. */
     String routeAddress() {
-        return "127.0.0.1:" + routes.port();
+        return address + ":6222";
     }
 
     String gatewayAddress() {
-        return "127.0.0.1:" + gateways.port();
+        return address + ":7222";
     }
 
     String leafNodeAddress() {
-        return "127.0.0.1:" + leafNodes.port();
-    }
-
-    List<Relay> relays() {
-        return List.of(routes, gateways, leafNodes);
+        return address + ":7422";
     }
 
     /** Sets the configuration, but for the parts that each server has. */
@@ -73,28 +76,21 @@ final class SimulatedServer implements AutoCloseable {
     }
 
     private BrokerOptions options() {
+        String own = "server_name: " + name + "\nlisten: \"" + address + ":" + CLIENT_PORT + "\"\n";
         return ConfigLoader.ofProcess(MappingCheck.NONE)
-                .loadText("server_name: " + name + "\nlisten: \"127.0.0.1:-1\"\n" + conf, BrokerOptions.defaults())
-                .options()
-                .toBuilder()
-                .engine(engine -> engine.eventLoops(2))
-                .build();
+                .loadText(own + conf, BrokerOptions.defaults())
+                .options();
     }
 
     void start() {
-        NatsBroker started = NatsBroker.builder()
-                .options(options())
-                .clock(clock)
-                .random(new Random(seed))
-                .start();
-        broker = started;
-        routes.leadTo(port(started.clusterUri()));
-        gateways.leadTo(port(started.gatewayUri()));
-        leafNodes.leadTo(port(started.leafNodeUri()));
+        SimulatedHost host = wires.boot(name, address, 1 + scheduler.random().nextInt(3));
+        SimulatedMachine machine = new SimulatedMachine(host);
+        running =
+                new Running(host, machine, machine.start(options(), scheduler.clock(), scheduler.random(), new Log()));
     }
 
-    private static int port(@Nullable URI uri) {
-        return uri == null ? 0 : uri.getPort();
+    boolean isRunning() {
+        return running != null;
     }
 
     /** Changes the configuration of the running server. */
@@ -104,19 +100,19 @@ final class SimulatedServer implements AutoCloseable {
     }
 
     void stop() {
-        relays().forEach(relay -> relay.leadTo(0));
-        broker().stop();
+        Running ending = Objects.requireNonNull(running);
+        running = null;
+        ending.machine().stop(ending.broker());
     }
 
-    /** Waits for a turn of its event loops, if it runs. */
-    void catchUp() {
-        if (broker != null) {
-            LoopTurns.await(broker);
-        }
+    /** Ends without a word to anybody: their connections stay half open. */
+    void losePower() {
+        wires.unplug(Objects.requireNonNull(running).host());
+        stop();
     }
 
     NatsBroker broker() {
-        return Objects.requireNonNull(broker);
+        return Objects.requireNonNull(running).broker();
     }
 
     String id() {
@@ -141,10 +137,26 @@ final class SimulatedServer implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        if (broker != null) {
-            stop();
+    public String toString() {
+        return name;
+    }
+
+    /** A server gets over its own mistakes by connecting again, so that only its log tells of them. */
+    private final class Log implements ServerLog {
+        private static final List<String> MISTAKES =
+                List.of("Exception", "java.lang.", "Violation", "Loop detected", "Unknown Protocol");
+
+        @Override
+        public void write(Level level, String text) {
+            scheduler.history().note(name, text);
+            if (MISTAKES.stream().anyMatch(text::contains)) {
+                scheduler.fail(name + " logs: " + text);
+            }
         }
-        relays().forEach(Relay::close);
+
+        @Override
+        public boolean isEnabled(Level level) {
+            return level != Level.TRACE;
+        }
     }
 }

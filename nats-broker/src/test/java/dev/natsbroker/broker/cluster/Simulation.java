@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.cluster.SimulatedClient.Arrival;
 import dev.natsbroker.broker.cluster.SimulatedClient.Listening;
+import dev.natsbroker.broker.transport.simulation.Scheduler;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
-import java.util.stream.Stream;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,30 +25,42 @@ final class Simulation implements AutoCloseable {
     private static final int CLIENTS_MAX = 12;
     private static final List<String> TOKENS = List.of("a", "b", "c");
     private static final List<String> QUEUES = List.of("q1", "q2");
+    /** A server keeps the way of a reply to another cluster for two seconds. */
+    private static final Duration REPLIES_FORGOTTEN = Duration.ofSeconds(3);
 
-    private final Random random;
+    private final RandomGenerator random;
+    private final Scheduler scheduler;
+    private final RandomFaults faults;
     private final SimulatedNetwork network;
     private final List<SimulatedClient> clients = new ArrayList<>();
-    private final Map<String, Publication> publications = new HashMap<>();
+    private final Map<String, Publication> publications = new LinkedHashMap<>();
     private final List<String> story = new ArrayList<>();
     private int count;
 
     Simulation(long seed) {
-        this.random = new Random(seed);
-        this.network = SimulatedNetwork.ofAnyKind(random);
-        story.add("seed " + seed + ": " + network);
+        this.network = SimulatedNetwork.planned(seed, Topology::ofAnyKind);
+        this.scheduler = network.scheduler();
+        this.random = scheduler.random();
+        this.faults = new RandomFaults(
+                network, this::tell, server -> clientsOf(server).forEach(this::leave));
+        tell("seed " + seed + ": " + network);
     }
 
-    void run(int rounds) {
+    /** Returns the digest of all that has happened. */
+    long run(int rounds) {
         try {
+            // The others join later.
+            network.servers().stream().filter(server -> random.nextInt(4) > 0).forEach(SimulatedServer::start);
             for (int round = 0; round < rounds; round++) {
-                for (int steps = 3 + random.nextInt(12); steps > 0; steps--) {
+                for (int steps = 3 + random.nextInt(16); steps > 0; steps--) {
                     step();
+                    scheduler.takeSteps(random.nextInt(1 << random.nextInt(9)));
                 }
                 settle();
                 exchange();
             }
             leaveNothing();
+            return scheduler.history().digest();
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError(String.join("\n", story), e);
         }
@@ -55,6 +72,7 @@ final class Simulation implements AutoCloseable {
 
     private void tell(String what) {
         story.add(what);
+        scheduler.history().note("test", what);
     }
 
     private <T> T any(List<T> choices) {
@@ -65,31 +83,25 @@ final class Simulation implements AutoCloseable {
 
     private void step() {
         int chance = random.nextInt(100);
-        if (clients.isEmpty() || chance < 15) {
+        if (chance >= 70 || network.running().isEmpty()) {
+            faults.strike();
+        } else if (clients.isEmpty() || chance < 12) {
             if (clients.size() < CLIENTS_MAX) {
-                connect(any(network.servers()), any(SimulatedNetwork.ACCOUNTS));
+                connect(any(network.running()), any(Topology.ACCOUNTS));
             }
-        } else if (chance < 50) {
+        } else if (chance < 42) {
             tell("subscribe " + any(clients).subscribe(pattern(), random.nextInt(3) == 0 ? any(QUEUES) : null));
-        } else if (chance < 65) {
+        } else if (chance < 54) {
             unsubscribe(any(clients));
-        } else if (chance < 70) {
+        } else if (chance < 58) {
             leave(any(clients));
-        } else if (chance < 82) {
-            publish(any(clients), subject(), null, false);
-        } else if (chance < 90) {
-            tell("cut");
-            network.anyRelay().cutOne(random);
-        } else if (chance < 96) {
-            tell("hold");
-            network.anyRelay().holdOne(random);
         } else {
-            replace(any(network.servers()));
+            publish(any(clients), subject(), null, false);
         }
     }
 
     private SimulatedClient connect(SimulatedServer server, String account) {
-        SimulatedClient added = new SimulatedClient("c" + next(), server, account);
+        SimulatedClient added = network.connect("c" + next(), server, account);
         clients.add(added);
         tell("connect " + added);
         return added;
@@ -106,14 +118,12 @@ final class Simulation implements AutoCloseable {
     private void leave(SimulatedClient client) {
         tell("leave " + client);
         clients.remove(client);
+        client.takeArrivals().forEach(this::note);
         client.close();
     }
 
-    private void replace(SimulatedServer server) {
-        tell("replace " + server.name());
-        clients.stream().filter(client -> client.server() == server).toList().forEach(this::leave);
-        server.stop();
-        server.start();
+    private List<SimulatedClient> clientsOf(SimulatedServer server) {
+        return clients.stream().filter(client -> client.server() == server).toList();
     }
 
     private String subject() {
@@ -135,94 +145,64 @@ final class Simulation implements AutoCloseable {
 
     private void settle() {
         tell("whole again after " + network.heal());
-        for (SimulatedServer server : network.servers()) {
-            for (String account : SimulatedNetwork.ACCOUNTS) {
-                if (clients.stream()
-                        .noneMatch(client ->
-                                client.server() == server && client.account().equals(account))) {
-                    connect(server, account);
-                }
-            }
-        }
-        clients.forEach(SimulatedClient::sync);
-        for (SimulatedServer server : network.servers()) {
-            long expected =
-                    clients.stream().filter(client -> client.server() == server).count();
-            network.await(
-                    "clients of " + server.name(),
-                    () -> server.broker().view().clients().open().size() == expected);
-        }
-        // What is said after the first mark has arrived is said after everything that a new connection begins with.
-        mark();
-        mark();
-        tell("settled");
-    }
-
-    /** Waits until a new subscription at each server is known at all others. */
-    private void mark() {
-        String mark = "mark" + next();
         List<Listening> marks = new ArrayList<>();
         for (SimulatedServer server : network.servers()) {
-            for (String account : SimulatedNetwork.ACCOUNTS) {
-                marks.add(clients.stream()
-                        .filter(client ->
-                                client.server() == server && client.account().equals(account))
-                        .findFirst()
-                        .orElseThrow()
-                        .subscribe(mark + "." + server.name(), null));
+            for (String account : Topology.ACCOUNTS) {
+                marks.add(clientAt(server, account).subscribe("mark." + server, null));
             }
         }
+        network.awaitNothing(this::wrongInterest, REPLIES_FORGOTTEN);
         for (SimulatedServer server : network.servers()) {
-            for (String account : SimulatedNetwork.ACCOUNTS) {
-                network.await(
-                        mark + " at " + server.name() + " in " + account,
-                        () -> server.subjects(account).stream()
-                                        .filter(subject -> subject.startsWith(mark))
-                                        .count()
-                                == network.servers().size());
+            assertThat(server.broker().view().clients().open())
+                    .as("clients of %s", server)
+                    .hasSameSizeAs(clientsOf(server));
+            for (String account : Topology.ACCOUNTS) {
+                assertThat(server.subjects(account).stream().filter(subject -> subject.startsWith("mark.")))
+                        .as("one way from %s to each server in %s", server, account)
+                        .hasSameSizeAs(network.servers());
             }
         }
         marks.forEach(each -> each.client().unsubscribe(each));
     }
 
-    // ---- messages ----
-
-    /** A message, and who has to get it if the network was whole when it was published. */
-    private record Publication(
-            String text,
-            SimulatedClient publisher,
-            String subject,
-            boolean isCertain,
-            List<Listening> receivers,
-            List<Listening> arrived) {
-        @Override
-        public String toString() {
-            return text + " on " + subject + " by " + publisher;
-        }
+    private SimulatedClient clientAt(SimulatedServer server, String account) {
+        return clientsOf(server).stream()
+                .filter(client -> client.account().equals(account))
+                .findFirst()
+                .orElseGet(() -> connect(server, account));
     }
 
-    private Publication publish(SimulatedClient client, String subject, @Nullable String reply, boolean isCertain) {
-        List<Listening> receivers = clients.stream()
-                .filter(each -> each.account().equals(client.account()))
-                .flatMap(each -> each.listening().stream())
-                .filter(each -> matches(each.subject(), subject))
-                .toList();
-        Publication published = new Publication("m" + next(), client, subject, isCertain, receivers, new ArrayList<>());
+    /** Each server has to know the subjects that somebody listens to, and no others. */
+    private List<String> wrongInterest() {
+        List<String> wrong = new ArrayList<>();
+        for (String account : Topology.ACCOUNTS) {
+            Set<String> expected = clients.stream()
+                    .filter(client -> client.account().equals(account))
+                    .flatMap(client -> client.listening().stream())
+                    .map(Listening::subject)
+                    .collect(Collectors.toCollection(TreeSet::new));
+            for (SimulatedServer server : network.servers()) {
+                Set<String> known = new TreeSet<>(server.subjects(account));
+                if (!known.equals(expected)) {
+                    wrong.add("interest at " + server + " in " + account + " is " + known + ", not " + expected);
+                }
+            }
+        }
+        return wrong;
+    }
+
+    // ---- messages ----
+
+    private void publish(SimulatedClient client, String subject, @Nullable String reply, boolean isCertain) {
+        Publication published = Publication.among(clients, "m" + next(), client, subject, isCertain);
         publications.put(published.text(), published);
         tell("publish " + published + (reply == null ? "" : " with reply to " + reply));
         client.publish(subject, reply, published.text());
-        return published;
-    }
-
-    private static boolean matches(String pattern, String subject) {
-        return subject.matches(pattern.replace(".", "\\.").replace("*", "[^.]+").replace(">", ".+"));
     }
 
     private void exchange() {
-        List<SimulatedClient> publishers = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
             SimulatedClient publisher = any(clients);
-            publishers.add(publisher);
             if (random.nextInt(4) == 0) {
                 Listening inbox = publisher.subscribe("t.inbox." + next(), null);
                 publish(publisher, subject(), inbox.subject(), true);
@@ -230,61 +210,32 @@ final class Simulation implements AutoCloseable {
                 publish(publisher, subject(), null, true);
             }
         }
-        while (!publishers.isEmpty()) {
-            List<Arrival> arrivals = receive(publishers);
-            publishers.clear();
-            for (Arrival arrival : arrivals) {
-                Publication publication = publications.get(arrival.text());
-                publication.arrived().add(arrival.listening());
+        do {
+            network.await(
+                    "messages", () -> scheduler.isQuiet() || clients.stream().anyMatch(SimulatedClient::hasArrivals));
+            receive();
+        } while (!scheduler.isQuiet());
+        publications
+                .values()
+                .forEach(each ->
+                        assertThat(each.missing()).as("who misses %s", each).isEmpty());
+    }
+
+    /** Requests are answered at once, when not all servers know of the inbox yet. */
+    private void receive() {
+        for (SimulatedClient client : clients) {
+            for (Arrival arrival : client.takeArrivals()) {
+                note(arrival);
                 if (arrival.reply() != null) {
-                    publish(arrival.listening().client(), arrival.reply(), null, true);
-                    publishers.add(arrival.listening().client());
+                    publish(client, arrival.reply(), null, true);
                 }
             }
         }
-        publications.values().forEach(Simulation::check);
-        publications.values().removeIf(Publication::isCertain);
     }
 
-    /** Everything that has arrived, up to what {@code publishers} say last. */
-    private List<Arrival> receive(List<SimulatedClient> publishers) {
-        String fence = "f" + next();
-        List<SimulatedClient> last = publishers.stream().distinct().toList();
-        last.forEach(client -> client.publish(SimulatedClient.FENCE, null, fence));
-        List<Arrival> arrivals = new ArrayList<>();
-        for (SimulatedClient client : clients) {
-            int fences = (int) last.stream()
-                    .filter(each -> each.account().equals(client.account()))
-                    .count();
-            client.readUntilFences(fences, fence);
-            arrivals.addAll(client.takeArrivals());
-        }
-        return arrivals;
-    }
-
-    private static void check(Publication publication) {
-        List<Listening> plain = publication.receivers().stream()
-                .filter(each -> each.queue() == null)
-                .toList();
-        List<Listening> arrived = publication.arrived();
-        if (!publication.isCertain()) {
-            assertThat(arrived).as("receivers of %s", publication).doesNotHaveDuplicates();
-            return;
-        }
-        assertThat(arrived.stream().filter(each -> each.queue() == null))
-                .as("receivers of %s", publication)
-                .containsExactlyInAnyOrderElementsOf(plain);
-        List<String> groups = queuesOf(publication.receivers()).distinct().toList();
-        assertThat(queuesOf(arrived))
-                .as("queue groups that got %s", publication)
-                .containsExactlyInAnyOrderElementsOf(groups);
-        assertThat(publication.receivers())
-                .as("all who may receive %s", publication)
-                .containsAll(arrived);
-    }
-
-    private static Stream<String> queuesOf(List<Listening> listening) {
-        return listening.stream().filter(each -> each.queue() != null).map(each -> String.valueOf(each.queue()));
+    private void note(Arrival arrival) {
+        Objects.requireNonNull(publications.get(arrival.text()), () -> "Nobody has published " + arrival)
+                .add(arrival);
     }
 
     // ---- the end ----
@@ -292,18 +243,12 @@ final class Simulation implements AutoCloseable {
     private void leaveNothing() {
         tell("end");
         clients.forEach(SimulatedClient::unsubscribeFromAll);
-        for (SimulatedServer server : network.servers()) {
-            for (String account : SimulatedNetwork.ACCOUNTS) {
-                network.await(
-                        "no interest at " + server.name(),
-                        () -> server.subjects(account).isEmpty());
-            }
-        }
+        network.awaitNothing(this::wrongInterest, REPLIES_FORGOTTEN);
+        receive();
     }
 
     @Override
     public void close() {
-        clients.forEach(SimulatedClient::close);
         network.close();
     }
 }
