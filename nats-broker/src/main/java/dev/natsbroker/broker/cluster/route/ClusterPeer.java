@@ -21,6 +21,8 @@ final class ClusterPeer {
     /** A connection that is being opened, so that there is one at a time. */
     private @Nullable RouteRequest opening;
 
+    private boolean awaitsGossip;
+
     ClusterPeer(PeerInfo info, RouteSettings settings) {
         this.info = info;
         this.settings = settings;
@@ -118,6 +120,13 @@ final class ClusterPeer {
             opening = null;
         }
         return wasOpening;
+    }
+
+    /** Sets whether it is about to be told of all other servers; returns whether that is a change. */
+    boolean awaitGossip(boolean awaits) {
+        boolean isChange = awaitsGossip != awaits;
+        awaitsGossip = awaits;
+        return isChange;
     }
 
     /** The addresses in a field of INFO; none of a server that is about to end. */

@@ -32,7 +32,7 @@ final class Gossip {
         if (isByGossip || said.number("gossip_mode") == DISABLED) {
             return;
         }
-        PeerInfo told = said.with("nonce", "").with("ip", addressOf(route, said));
+        PeerInfo told = about(route, said);
         for (ClusterPeer other : others) {
             if (!other.id().equals(said.serverId())) {
                 other.routes().stream()
@@ -40,6 +40,23 @@ final class Gossip {
                         .ifPresent(way -> way.tell(told.with("gossip_mode", modeFor(route, way))));
             }
         }
+    }
+
+    /**
+     * Tells {@code peer} of all others. {@link #spread} alone leaves gaps for good: its news is lost with a connection that breaks, and misses a
+     * server that is away at that moment.
+     */
+    static void repeat(ClusterPeer peer, Collection<ClusterPeer> all) {
+        for (ClusterPeer other : all) {
+            if (other != peer && other.isConnected() && !other.isLeaving()) {
+                PeerInfo told = about(other.routes().get(0), other.info()).with("gossip_mode", DISABLED);
+                peer.routes().stream().findFirst().ifPresent(way -> way.tell(told));
+            }
+        }
+    }
+
+    private static PeerInfo about(Route route, PeerInfo said) {
+        return said.with("nonce", "").with("ip", addressOf(route, said));
     }
 
     private static int modeFor(Route route, Route way) {

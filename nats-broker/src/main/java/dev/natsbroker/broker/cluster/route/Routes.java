@@ -46,6 +46,8 @@ public final class Routes {
     private static final long REFUSED_NANOS = TimeUnit.SECONDS.toNanos(10);
     /** A server that was connected to is left time to connect again by itself. */
     private static final long OTHERS_TURN_NANOS = TimeUnit.SECONDS.toNanos(3);
+    /** By then those who have heard of a new server have connected to it, so that it does not dial them at the same time. */
+    private static final long GOSSIP_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final PeerHost host;
     private final Accounts accounts;
@@ -217,8 +219,18 @@ public final class Routes {
             Gossip.spread(route, said, allPeers());
             publishClientUrls();
         }
+        repeatGossipLater(peer);
         publishOpen();
         return null;
+    }
+
+    private void repeatGossipLater(ClusterPeer peer) {
+        if (peer.awaitGossip(true)) {
+            owner.timers().after(GOSSIP_AGAIN_NANOS, () -> {
+                peer.awaitGossip(false);
+                Gossip.repeat(peer, allPeers());
+            });
+        }
     }
 
     /**
