@@ -17,8 +17,11 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ClusterOptions;
 import dev.natsbroker.broker.config.GatewayOptions;
 import dev.natsbroker.broker.config.LeafNodeOptions;
+import dev.natsbroker.broker.message.LinkSink;
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.protocol.ServerInfo;
+import dev.natsbroker.broker.routing.RouteCache;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.transport.Network;
 import java.net.InetSocketAddress;
@@ -269,6 +272,11 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
                             .with("gateway_urls", urls)
                             .with("gateway_cmd", 1));
         }
+    }
+
+    @Override
+    public @Nullable LinkSink missingWayOf(Message reply, RouteCache receivers) {
+        return routes == null ? null : routes.routes().missingWayOf(reply, receivers);
     }
 
     @Override

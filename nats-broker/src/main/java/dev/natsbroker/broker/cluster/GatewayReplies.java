@@ -4,6 +4,7 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * Replies to requests that have crossed from one cluster to another. A requester may listen to its reply subject for so short a time that the other
@@ -53,6 +54,12 @@ public final class GatewayReplies {
     /** Whether a message is such a reply. */
     public static boolean isReply(Message message) {
         return begins(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
+    }
+
+    /** Whether such a reply is for the server with this short name. */
+    public static boolean isFor(Message reply, byte[] server) {
+        int from = reply.subjectOffset() + MARK.length + NAME_LENGTH + 1;
+        return Arrays.equals(reply.subjectBuffer(), from, from + NAME_LENGTH, server, 0, server.length);
     }
 
     /** Takes the names away from the subject of a reply that has arrived in its cluster. */

@@ -99,6 +99,10 @@ public final class Gateways {
         return host.log();
     }
 
+    GatewayEvents events() {
+        return events;
+    }
+
     GatewayOptions options() {
         return settings.options();
     }

@@ -22,6 +22,7 @@ import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.Tracing;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,8 @@ final class InboundGateway extends Gateway {
     private static final Predicate<Subscription> OF_CLUSTER =
             subscription -> subscription.sink().isAnnounced()
                     || subscription.sink() instanceof LinkSink link && link.kind() == ConnectionKind.ROUTE;
+
+    private static final byte[] STAND_IN_SID = {'g'};
 
     private final MessageSource source;
     private final Announcer announcer;
@@ -161,8 +164,33 @@ final class InboundGateway extends Gateway {
         source.hidesReply(message.hasReply()
                 && GatewayReplies.hide(message, receivers.account(), gateways().replies()));
         if (GatewayReplies.isReply(message)) {
-            GatewayReplies.arrive(message);
+            publishReply(message, receivers);
+        } else {
+            publish(message, receivers);
         }
+    }
+
+    /** The way through the other cluster may have been faster than the route on which the requester's server tells that it listens. */
+    private void publishReply(Message reply, RouteCache receivers) {
+        LinkSink way = gateways().events().missingWayOf(reply, receivers);
+        GatewayReplies.arrive(reply);
+        if (way == null) {
+            publish(reply, receivers);
+            return;
+        }
+        // As a subscription, so that the route takes the reply once even if the real one arrives meanwhile.
+        int offset = reply.subjectOffset();
+        byte[] subject = Arrays.copyOfRange(reply.subjectBuffer(), offset, offset + reply.subjectLength());
+        Subscription standIn = new Subscription(way, subject, null, STAND_IN_SID);
+        receivers.account().interest().add(standIn);
+        try {
+            publish(reply, receivers);
+        } finally {
+            receivers.account().interest().remove(standIn);
+        }
+    }
+
+    private void publish(Message message, RouteCache receivers) {
         Router router = connection().loop().router();
         if (Tracing.isAskedFor(message, receivers)) {
             router.tracing().publish(message, receivers, source, connection().traced(ConnectionKind.GATEWAY, peer));

@@ -2,8 +2,10 @@ package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.InterestKey;
+import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.cluster.Announcer;
 import dev.natsbroker.broker.cluster.GatewayReplies;
+import dev.natsbroker.broker.cluster.Hashes;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerSession;
@@ -51,6 +53,10 @@ final class Route implements PeerSession {
     private RouteSlot slot;
     private PeerGrammar grammar = PeerGrammar.ROUTE;
     private volatile @Nullable PeerInfo peer;
+    private volatile byte[] shortName = {};
+    /** What the other server wants to have at most; null if that is not known. */
+    private volatile @Nullable Permissions imports;
+
     private volatile boolean takesHeaders;
     private volatile boolean takesOrigins;
     private boolean isIntroduced;
@@ -118,6 +124,9 @@ final class Route implements PeerSession {
 
     private void introduced(PeerInfo said) {
         peer = said;
+        shortName =
+                Hashes.shortName(said.serverId(), GatewayReplies.NAME_LENGTH).getBytes(StandardCharsets.US_ASCII);
+        imports = importsOf(said);
         takesHeaders = said.is("headers");
         takesOrigins = said.is("lnocu");
         if (request == null) {
@@ -130,6 +139,14 @@ final class Route implements PeerSession {
             List<Account> carried = refusal == null ? routes.carriedBy(this) : List.of();
             connection.loop().run(() -> decided(refusal, carried));
         });
+    }
+
+    private static @Nullable Permissions importsOf(PeerInfo said) {
+        try {
+            return RouteSettings.permissions(said.rules("import"));
+        } catch (IllegalArgumentException notSubjects) {
+            return null; // it still gets all that it subscribes to
+        }
     }
 
     private void decided(@Nullable RouteRefusal refusal, List<Account> carried) {
@@ -369,6 +386,24 @@ final class Route implements PeerSession {
     /** Learns of requests from other clusters. */
     GatewayReplies.Listener gatewayReplies() {
         return routes.gatewayReplies();
+    }
+
+    /** The name of the other server within reply subjects; empty before it has introduced itself. */
+    byte[] shortName() {
+        return shortName;
+    }
+
+    /** The way of the account's messages; null unless one of the two servers uses this connection for it. */
+    @Nullable
+    RouteAccount wayOf(Account account) {
+        RouteAccount known = accounts.get(account.name());
+        return known != null && known.account() == account ? known : null;
+    }
+
+    /** Whether the permissions of both servers let messages with {@code subject} go there. */
+    boolean mayCarry(byte[] subject) {
+        Permissions wanted = imports;
+        return wanted != null && wanted.maySubscribe(subject, null) && routes.mayExport(subject, null);
     }
 
     /** Whether the other server tells leaf nodes from clients. */

@@ -55,6 +55,10 @@ final class RouteAccount implements LinkedSink, Announcer.Writer {
         this.receivers = link.loop().router().cacheOf(account);
     }
 
+    Route route() {
+        return route;
+    }
+
     byte[] name() {
         return name;
     }

@@ -10,9 +10,12 @@ import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerSocket;
 import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.message.LinkSink;
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.CloseReason;
+import dev.natsbroker.broker.routing.RouteCache;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.transport.Network;
 import java.util.ArrayList;
@@ -148,6 +151,15 @@ public final class Routes {
     /** Sets who learns of requests from other clusters. */
     public void gatewayReplies(GatewayReplies.Listener listener) {
         gatewayReplies = listener;
+    }
+
+    /**
+     * The route to the server that {@code reply} names, unless that server's interest in it is known already. Any thread.
+     *
+     * @param reply from another cluster, with the names still before its subject
+     */
+    public @Nullable LinkSink missingWayOf(Message reply, RouteCache receivers) {
+        return ReplyRoutes.missingWayOf(reply, receivers, open);
     }
 
     int maxControlLine() {

@@ -1,0 +1,43 @@
+package dev.natsbroker.broker.cluster.route;
+
+import dev.natsbroker.broker.cluster.GatewayReplies;
+import dev.natsbroker.broker.message.LinkSink;
+import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.MessageSource;
+import dev.natsbroker.broker.routing.RouteCache;
+import dev.natsbroker.broker.routing.Router;
+import dev.natsbroker.broker.subject.Subjects;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the route for a reply from another cluster that has overtaken the requester's interest. Any thread. */
+final class ReplyRoutes {
+    private ReplyRoutes() {}
+
+    /** See {@link Routes#missingWayOf}. */
+    static @Nullable LinkSink missingWayOf(Message reply, RouteCache receivers, List<Route> open) {
+        byte[] buffer = reply.subjectBuffer();
+        int offset = reply.subjectOffset() + MessageSource.HIDDEN_REPLY_LENGTH;
+        int length = reply.subjectLength() - MessageSource.HIDDEN_REPLY_LENGTH;
+        RouteAccount found = null;
+        for (int i = 0; i < open.size(); i++) {
+            Route route = open.get(i);
+            RouteAccount way = GatewayReplies.isFor(reply, route.shortName()) ? route.wayOf(receivers.account()) : null;
+            if (way == null) {
+                continue;
+            }
+            if (Router.plainSubscription(way, buffer, offset, length, receivers) != null) {
+                return null;
+            }
+            // With pools of different sizes there are two: messages go where the other server's interest comes from.
+            if (found == null || way.remote().size() > 0) {
+                found = way;
+            }
+        }
+        if (found == null || !Subjects.isValidPublish(buffer, offset, length)) {
+            return null;
+        }
+        return found.route().mayCarry(Arrays.copyOfRange(buffer, offset, offset + length)) ? found : null;
+    }
+}
