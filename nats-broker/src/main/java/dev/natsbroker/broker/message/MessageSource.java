@@ -24,6 +24,7 @@ public final class MessageSource {
     private final boolean isHub;
     private byte @Nullable [] origin;
     private boolean hidesReply;
+    private boolean isForGroupsOnly;
 
     private MessageSource(
             ConnectionKind kind, @Nullable MessageSink skipped, @Nullable QueueNames queues, boolean isHub) {
@@ -81,6 +82,16 @@ public final class MessageSource {
     /** Sets whether the reply subject of the next message begins with names that only servers see. */
     public void hidesReply(boolean hidden) {
         this.hidesReply = hidden;
+    }
+
+    /** Whether plain subscriptions get the present message by another way. */
+    public boolean isForGroupsOnly() {
+        return isForGroupsOnly;
+    }
+
+    /** Sets whether plain subscriptions get the next message by another way. */
+    public void forGroupsOnly(boolean only) {
+        this.isForGroupsOnly = only;
     }
 
     /** The receiver that gets none of its messages, or null. */

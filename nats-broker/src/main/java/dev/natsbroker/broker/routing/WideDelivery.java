@@ -63,7 +63,7 @@ final class WideDelivery {
         if (traced != null || tracer != null) { // storing a reference costs the collector's mark
             traced = tracer;
         }
-        for (int i = 0, n = matches.plainCount(); i < n; i++) {
+        for (int i = 0, n = source.isForGroupsOnly() ? 0 : matches.plainCount(); i < n; i++) {
             offerPlain(message, matches.plain(i), source);
             batch.flushIfWide();
         }
@@ -81,7 +81,7 @@ final class WideDelivery {
     /** Takes the message into other accounts. Last, because it may come back here there. */
     private int cross(Message message, Matches<Subscription> matches, MessageSource source, @Nullable Trace trace) {
         int takenThere = 0;
-        for (int i = 0, n = matches.plainCount(); i < n; i++) {
+        for (int i = 0, n = source.isForGroupsOnly() ? 0 : matches.plainCount(); i < n; i++) {
             if (matches.plain(i).sink() instanceof AccountBridge bridge) {
                 takenThere += bridge.cross(message, source, router, trace);
             }

@@ -43,6 +43,13 @@ final class Topology {
         return made;
     }
 
+    /** A cluster of three servers, and a leaf node of the last one. */
+    static Topology ofClusterWithLeafNode(Wires wires) {
+        Topology made = ofCluster(wires, 3, 1);
+        made.extend(List.of(made.servers.get(2)), made.add("L1", 1));
+        return made;
+    }
+
     static Topology ofTwoClusters(Wires wires) {
         Topology made = new Topology(wires, 1, false);
         List<List<SimulatedServer>> clusters = List.of(made.add("C1", 2), made.add("C2", 1));

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.account.ShadowLink;
 import dev.natsbroker.broker.cluster.Announcer;
 import dev.natsbroker.broker.cluster.PeerMessages;
 import dev.natsbroker.broker.cluster.RemoteInterest;
+import dev.natsbroker.broker.cluster.SecondChoice;
 import dev.natsbroker.broker.link.LinkedSink;
 import dev.natsbroker.broker.link.OutboundLink;
 import dev.natsbroker.broker.link.Staging;
@@ -43,6 +44,7 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
     private final OutboundLink link;
     private final RemoteInterest remote;
     private final MessageSource source;
+    private final QueueNames arrivedQueues;
     /** For messages whose subject is another one here: the other server could not choose members of its queue groups. */
     private final MessageSource mappedSource;
 
@@ -62,6 +64,7 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
         this.origin = peer.isHub() ? null : peer.cluster().getBytes(StandardCharsets.UTF_8);
         this.source = source(queues);
         this.mappedSource = source(null);
+        this.arrivedQueues = queues;
         this.receivers = link.loop().router().cacheOf(peer.account());
         this.takesHeaders = peer.info().is("headers");
     }
@@ -151,6 +154,9 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
         if (!link.hasRoom(target, batch)) {
             return false;
         }
+        if (from.isForGroupsOnly()) {
+            SecondChoice.mark(queues);
+        }
         link.begin(target, batch);
         try {
             if (takesHeaders) {
@@ -169,6 +175,7 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
 
     void receive(PeerMessage received, Router router) {
         Message message = received.message();
+        source.forGroupsOnly(SecondChoice.isMarked(arrivedQueues) && SecondChoice.isKnownTo(peer.info()));
         Trace trace =
                 Tracing.isAskedFor(message, receivers) ? router.tracing().begin(message, receivers, traced()) : null;
         if (trace == null) {

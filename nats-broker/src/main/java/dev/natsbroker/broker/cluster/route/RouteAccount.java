@@ -5,8 +5,10 @@ import dev.natsbroker.broker.account.InterestKey;
 import dev.natsbroker.broker.account.InterestListener;
 import dev.natsbroker.broker.cluster.Announcer;
 import dev.natsbroker.broker.cluster.GatewayReplies;
+import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerMessages;
 import dev.natsbroker.broker.cluster.RemoteInterest;
+import dev.natsbroker.broker.cluster.SecondChoice;
 import dev.natsbroker.broker.link.LinkedSink;
 import dev.natsbroker.broker.link.OutboundLink;
 import dev.natsbroker.broker.link.Staging;
@@ -38,6 +40,8 @@ final class RouteAccount implements LinkedSink, Announcer.Writer {
     private final PeerMessages messages;
     private final RemoteInterest remote;
     private final MessageSource source;
+    private final QueueNames arrivedQueues;
+    private final boolean knowsSecondChoice;
     private final RouteCache receivers;
     private volatile @Nullable OfLeaf lastLeaf;
     private @Nullable InterestListener listener;
@@ -52,6 +56,9 @@ final class RouteAccount implements LinkedSink, Announcer.Writer {
         this.messages = PeerMessages.ofRoute(field);
         this.remote = new RemoteInterest(account.interest(), this, link.loop());
         this.source = MessageSource.ofServer(ConnectionKind.ROUTE, this, queues);
+        this.arrivedQueues = queues;
+        PeerInfo said = route.peer();
+        this.knowsSecondChoice = said != null && SecondChoice.isKnownTo(said);
         this.receivers = link.loop().router().cacheOf(account);
     }
 
@@ -119,6 +126,9 @@ final class RouteAccount implements LinkedSink, Announcer.Writer {
         if (from.hidesReply()) {
             GatewayReplies.restore(message);
         }
+        if (from.kind() == ConnectionKind.ROUTE && knowsSecondChoice) {
+            SecondChoice.mark(queues);
+        }
         byte[] origin = from.origin();
         PeerMessages form = origin != null && route.takesOrigins() ? messagesFrom(origin) : messages;
         if (route.takesHeaders()) {
@@ -154,6 +164,7 @@ final class RouteAccount implements LinkedSink, Announcer.Writer {
         } else {
             source.origin(null);
         }
+        source.forGroupsOnly(knowsSecondChoice && SecondChoice.isMarked(arrivedQueues));
         Message shown = message.message();
         source.hidesReply(shown.hasReply() && GatewayReplies.hide(shown, account, route.gatewayReplies()));
         if (GatewayReplies.isReply(shown)) {
