@@ -10,11 +10,14 @@ import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerSocket;
 import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.message.LinkSink;
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.CloseReason;
+import dev.natsbroker.broker.routing.RouteCache;
 import dev.natsbroker.broker.runtime.ServerLog;
-import dev.natsbroker.broker.transport.SocketDialer;
+import dev.natsbroker.broker.transport.Network;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -46,12 +49,14 @@ public final class Routes {
     private static final long REFUSED_NANOS = TimeUnit.SECONDS.toNanos(10);
     /** A server that was connected to is left time to connect again by itself. */
     private static final long OTHERS_TURN_NANOS = TimeUnit.SECONDS.toNanos(3);
+    /** By then those who have heard of a new server have connected to it, so that it does not dial them at the same time. */
+    private static final long GOSSIP_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final PeerHost host;
     private final Accounts accounts;
     private final LoopContext owner;
     private final List<LoopContext> loops;
-    private final SocketDialer sockets;
+    private final Network network;
     private final RouteEvents events;
     private volatile RouteSettings settings;
     private final Map<String, ClusterPeer> peers = new LinkedHashMap<>();
@@ -73,7 +78,7 @@ public final class Routes {
             PeerHost host,
             Accounts accounts,
             List<LoopContext> loops,
-            SocketDialer sockets,
+            Network network,
             RouteSettings settings,
             ClusterName name,
             RouteEvents events) {
@@ -81,7 +86,7 @@ public final class Routes {
         this.accounts = accounts;
         this.owner = loops.get(0);
         this.loops = loops;
-        this.sockets = sockets;
+        this.network = network;
         this.settings = settings;
         this.name = name;
         this.info = new AtomicReference<>(settings.info());
@@ -146,6 +151,15 @@ public final class Routes {
     /** Sets who learns of requests from other clusters. */
     public void gatewayReplies(GatewayReplies.Listener listener) {
         gatewayReplies = listener;
+    }
+
+    /**
+     * The route to the server that {@code reply} names, unless that server's interest in it is known already. Any thread.
+     *
+     * @param reply from another cluster, with the names still before its subject
+     */
+    public @Nullable LinkSink missingWayOf(Message reply, RouteCache receivers) {
+        return ReplyRoutes.missingWayOf(reply, receivers, open);
     }
 
     int maxControlLine() {
@@ -217,8 +231,18 @@ public final class Routes {
             Gossip.spread(route, said, allPeers());
             publishClientUrls();
         }
+        repeatGossipLater(peer);
         publishOpen();
         return null;
+    }
+
+    private void repeatGossipLater(ClusterPeer peer) {
+        if (peer.awaitGossip(true)) {
+            owner.timers().after(GOSSIP_AGAIN_NANOS, () -> {
+                peer.awaitGossip(false);
+                Gossip.repeat(peer, allPeers());
+            });
+        }
     }
 
     /**
@@ -374,7 +398,7 @@ public final class Routes {
         LoopContext serving = loops.get(nextLoop++ % loops.size());
         boolean doublesPauses =
                 settings.options().connectBackoff() || !target.request().isConfigured();
-        return new Dialer(owner, serving, sockets, host.random(), PAUSE_NANOS, doublesPauses, target);
+        return new Dialer(owner, serving, network, host.random(), PAUSE_NANOS, doublesPauses, target);
     }
 
     boolean isConnected(String serverId, RouteSlot slot) {
