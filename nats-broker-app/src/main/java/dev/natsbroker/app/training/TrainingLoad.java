@@ -38,8 +38,8 @@ final class TrainingLoad {
             publish("load.nobody", 16, 8_000, List.of(), receivers);
             publish("load.nobody", 128, 8_000, List.of(), receivers);
             publish("one", 16, 100, List.of(""), receivers);
-publish("load.of.a.longer.subject.than.most", 16, 100, List.of(""), receivers);
-publish("load.1", 128, 4_000, List.of(""), receivers);
+            publish("load.of.a.longer.subject.than.most", 16, 100, List.of(""), receivers);
+            publish("load.1", 128, 4_000, List.of(""), receivers);
             publish("load.large", 4096, 200, List.of(""), receivers);
             publish("load.many", 128, 800, List.of("", "", "", "", "", "", "", ""), receivers);
             publish("load.queue", 128, 2_000, List.of("workers "), receivers);
@@ -64,7 +64,7 @@ publish("load.1", 128, 4_000, List.of(""), receivers);
             }
             awaitInterest();
             byte[] block = block("PUB " + subject + " " + size + "\r\n" + "x".repeat(size) + "\r\n", BLOCK_MESSAGES);
-block[0] = 'p'; // not every control line is like the one before
+            block[0] = 'p'; // not every control line is like the one before
             for (int i = 0; i < blocks; i++) {
                 publisher.getOutputStream().write(block);
             }
@@ -95,7 +95,9 @@ block[0] = 'p'; // not every control line is like the one before
                     },
                     receivers);
             for (int i = 0; i < REQUEST_ROUNDS; i++) {
-                for (int sent = 0; sent < WINDOW; sent++) { write(requester, request); }
+                for (int sent = 0; sent < WINDOW; sent++) {
+                    write(requester, request);
+                }
                 skip(requester, (long) answer.length() * WINDOW);
             }
             responding.join();

@@ -24,9 +24,9 @@ final class TrainingStreams {
 
     private static final int ROUNDS = 800;
     /** So many that the tables of subjects grow. */
-private static final int KEYS = 20_000;
+    private static final int KEYS = 20_000;
 
-private static final int BATCH = 200;
+    private static final int BATCH = 200;
     private static final int ACKED_AT_ONCE = 25;
     private static final String INBOX = "train.inbox";
 

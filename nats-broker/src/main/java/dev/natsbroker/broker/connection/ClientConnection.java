@@ -203,7 +203,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     }
 
     /** Counts messages of this client, with {@code bytes} of headers and payload in all. */
-    void countPublished(int messages, long bytes) { inMessages += messages;
+    void countPublished(int messages, long bytes) {
+        inMessages += messages;
         inBytes += bytes;
         loop.counters().received(messages, bytes);
     }
@@ -331,7 +332,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
         closeReason = reason;
         clients.debug(this, "Client connection closed: " + reason.text());
         session.countPublished();
-clients.close(this, reason);
+        clients.close(this, reason);
         session.end();
         inbound.discard();
         reader.discard();

@@ -53,7 +53,7 @@ final class ClientPublisher implements MessageOrigin {
     }
 
     void publish(Message message) {
-        
+
         message.origin(this);
         RouteCache routes = login.routes();
         if (Tracing.isAskedFor(message, routes)) {

@@ -34,9 +34,12 @@ final class ClientReader implements Inbound.Reader {
         return connection.isClosing();
     }
 
-    @Override public boolean allowsCoalescing() { return true; }
+    @Override
+    public boolean allowsCoalescing() {
+        return true;
+    }
 
-@Override
+    @Override
     public void stalled(long nanos) {
         connection.countStall(nanos);
     }

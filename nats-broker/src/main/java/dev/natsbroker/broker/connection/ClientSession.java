@@ -42,8 +42,8 @@ final class ClientSession implements ClientOperations {
     private boolean pinged;
 
     private boolean activeInRead;
-private int publishedInRead;
-private long bytesInRead;
+    private int publishedInRead;
+    private long bytesInRead;
     /** Whether a subscription was ended since the last PING, while other loops may have messages for it on the way. */
     private boolean unsubscribed;
 
@@ -162,8 +162,8 @@ private long bytesInRead;
     @Override
     public void onPublish(Message message) {
         publishedInRead++;
-bytesInRead += message.bodyLength();
-trace.published(message);
+        bytesInRead += message.bodyLength();
+        trace.published(message);
         publisher.publish(message);
     }
 
@@ -311,16 +311,19 @@ trace.published(message);
 
     /** Called once after the operations of a read. */
     void endOfRead() {
-        if (activeInRead || publishedInRead > 0) { activeInRead = false; liveness.active(); }
-countPublished();
-}
+        if (activeInRead || publishedInRead > 0) {
+            activeInRead = false;
+            liveness.active();
+        }
+        countPublished();
+    }
 
-/** Adds the messages of this read to the figures, all at once. */
-void countPublished() {
-connection.countPublished(publishedInRead, bytesInRead);
-publishedInRead = 0;
-bytesInRead = 0;
-}
+    /** Adds the messages of this read to the figures, all at once. */
+    void countPublished() {
+        connection.countPublished(publishedInRead, bytesInRead);
+        publishedInRead = 0;
+        bytesInRead = 0;
+    }
 
     // ---- what deliveries ask, from publishers' threads ----
 

@@ -1,8 +1,5 @@
 package dev.natsbroker.broker.link;
 
-import java.nio.ByteOrder;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import dev.natsbroker.broker.message.Digits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -15,14 +12,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Chunk {
     /** The first chunk of a batch is small, because many receivers get just one message. */
-static final int SMALL_CAPACITY = 2 << 10;
+    static final int SMALL_CAPACITY = 2 << 10;
 
-static final int MEDIUM_CAPACITY = 16 << 10;
-static final int LARGE_CAPACITY = 64 << 10;
+    static final int MEDIUM_CAPACITY = 16 << 10;
+    static final int LARGE_CAPACITY = 64 << 10;
 
-    
-
-private final ByteBuf buffer;
+    private final ByteBuf buffer;
     /** The same memory: bulk puts at a position cost less here than through the buffer. */
     private final ByteBuffer view;
 
@@ -37,14 +32,14 @@ private final ByteBuf buffer;
     }
 
     /** Room for {@code needed} bytes, and for more to come unless the chunk is the {@code first} of its batch. */
-static int capacityFor(int needed, boolean first) {
-return !first || needed > MEDIUM_CAPACITY
+    static int capacityFor(int needed, boolean first) {
+        return !first || needed > MEDIUM_CAPACITY
                 ? Math.max(needed, LARGE_CAPACITY)
                 : needed <= SMALL_CAPACITY ? SMALL_CAPACITY : MEDIUM_CAPACITY;
-        }
+    }
 
-static Chunk allocate(ByteBufAllocator allocator, int capacity) {
-return new Chunk(allocator.directBuffer(capacity, capacity));
+    static Chunk allocate(ByteBufAllocator allocator, int capacity) {
+        return new Chunk(allocator.directBuffer(capacity, capacity));
     }
 
     int room() {
@@ -72,9 +67,7 @@ return new Chunk(allocator.directBuffer(capacity, capacity));
         length += count;
     }
 
-    
-
-/** Appends one ASCII character. */
+    /** Appends one ASCII character. */
     public void put(char c) {
         view.put(length++, (byte) c);
     }
@@ -102,19 +95,21 @@ return new Chunk(allocator.directBuffer(capacity, capacity));
     }
 
     /** The same, but the chunk keeps a share of the memory: it has to be reclaimed or released. */
-ByteBuf lend() {
-return take().retain();
-}
+    ByteBuf lend() {
+        return take().retain();
+    }
 
-/** Makes a lent chunk empty, unless somebody still holds its bytes. */
-boolean reclaim() {
-if (buffer.refCnt() > 1) { return false; }
-buffer.clear();
-length = 0;
-return true;
-}
+    /** Makes a lent chunk empty, unless somebody still holds its bytes. */
+    boolean reclaim() {
+        if (buffer.refCnt() > 1) {
+            return false;
+        }
+        buffer.clear();
+        length = 0;
+        return true;
+    }
 
-/** Frees the memory of these chunks. */
+    /** Frees the memory of these chunks. */
     static void release(@Nullable Chunk chunks) {
         for (Chunk chunk = chunks; chunk != null; chunk = chunk.next) {
             chunk.buffer.release();

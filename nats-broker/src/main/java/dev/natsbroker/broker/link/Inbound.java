@@ -27,9 +27,11 @@ public final class Inbound {
         boolean isClosing();
 
         /** Whether reads may be {@linkplain ReadCoalescing coalesced}. Not those of servers: each hop would add its pause. */
-default boolean allowsCoalescing() { return false; }
+        default boolean allowsCoalescing() {
+            return false;
+        }
 
-/** The peer pauses for the sake of its receivers. */
+        /** The peer pauses for the sake of its receivers. */
         void stalled(long nanos);
 
         /** The peer has sent everything, and all of it was decoded. */
@@ -39,8 +41,8 @@ default boolean allowsCoalescing() { return false; }
     private final OutboundLink link;
     private final Reader reader;
     private final LoopContext loop;
-/** On real time, as packets are: a test's clock may stand still. */
-private final ReadCoalescing coalescing = new ReadCoalescing(System.nanoTime());
+    /** On real time, as packets are: a test's clock may stand still. */
+    private final ReadCoalescing coalescing = new ReadCoalescing(System.nanoTime());
     /** Bytes after an operation that waits for a decision; decoded when it is there. */
     private byte @Nullable [] heldBytes;
 
@@ -56,19 +58,22 @@ private final ReadCoalescing coalescing = new ReadCoalescing(System.nanoTime());
 
     /** Decodes what was read, then serves the receivers of it. */
     public void read(ByteBuf buffer) {
-int size = buffer.readableBytes();
+        int size = buffer.readableBytes();
         while (buffer.isReadable() && !reader.isClosing()) {
             byte[] bytes = loop.readBytes();
             int length = Math.min(buffer.readableBytes(), bytes.length);
             buffer.readBytes(bytes, 0, length);
-            decode(bytes, length); }
-if (reader.allowsCoalescing() && coalescing.countRead(size, System.nanoTime()) && mayPauseBriefly()) { stall(ReadCoalescing.PAUSE_NANOS); }
-}
+            decode(bytes, length);
+        }
+        if (reader.allowsCoalescing() && coalescing.countRead(size, System.nanoTime()) && mayPauseBriefly()) {
+            stall(ReadCoalescing.PAUSE_NANOS);
+        }
+    }
 
-/** Only the native transports wait for less than a millisecond. */
-private boolean mayPauseBriefly() {
-return link.limits().stallFastProducers() && link.context().channel() instanceof UnixChannel;
-}
+    /** Only the native transports wait for less than a millisecond. */
+    private boolean mayPauseBriefly() {
+        return link.limits().stallFastProducers() && link.context().channel() instanceof UnixChannel;
+    }
 
     private void decode(byte[] bytes, int length) {
         if (heldBytes != null) {

@@ -32,7 +32,7 @@ public final class LoopContext implements LaneHost {
     private final byte[] readBytes = new byte[READ_SIZE];
     private final ByteBufAllocator allocator = ByteBufAllocator.DEFAULT;
     private final SpareChunks spareChunks = new SpareChunks(allocator);
-private final LoopCounters counters = new LoopCounters();
+    private final LoopCounters counters = new LoopCounters();
     private final PublishingThreads publishingThreads;
     private final HandOver handOver;
     private final Router router;
@@ -157,7 +157,7 @@ private final LoopCounters counters = new LoopCounters();
     /** Frees what the loop still holds after its thread has ended. */
     public void discard() {
         handOver.discard();
-spareChunks.discard();
+        spareChunks.discard();
     }
 
     /** The loop itself. */
@@ -195,9 +195,11 @@ spareChunks.discard();
         return router;
     }
 
-    SpareChunks spareChunks() { return spareChunks; }
+    SpareChunks spareChunks() {
+        return spareChunks;
+    }
 
-OutboundMemory outboundMemory() {
+    OutboundMemory outboundMemory() {
         return outboundMemory;
     }
 

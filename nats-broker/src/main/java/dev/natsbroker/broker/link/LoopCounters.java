@@ -11,8 +11,8 @@ public final class LoopCounters {
     long outBytes;
 
     /** Counts messages of a peer, with {@code bytes} of headers and payload in all. */
-public void received(int messages, long bytes) {
-inMessages += messages;
+    public void received(int messages, long bytes) {
+        inMessages += messages;
         inBytes += bytes;
     }
 

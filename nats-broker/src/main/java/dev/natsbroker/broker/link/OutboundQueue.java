@@ -59,16 +59,16 @@ final class OutboundQueue {
     void flush(ChannelHandlerContext context) {
         Channel channel = context.channel();
         Chunk written = null;
-for (Chunk chunk = first; chunk != null && channel.isWritable(); chunk = first) {
-removeFirst(chunk);
-chunk.next = written;
-written = chunk;
-context.write(chunk.lend(), context.voidPromise());
-}
-if (written != null) {
-context.flush();
-loop.spareChunks().takeBack(written);
-}
+        for (Chunk chunk = first; chunk != null && channel.isWritable(); chunk = first) {
+            removeFirst(chunk);
+            chunk.next = written;
+            written = chunk;
+            context.write(chunk.lend(), context.voidPromise());
+        }
+        if (written != null) {
+            context.flush();
+            loop.spareChunks().takeBack(written);
+        }
         updatePending(channel);
     }
 
@@ -82,7 +82,7 @@ loop.spareChunks().takeBack(written);
         context.channel().config().setWriteSpinCount(Integer.MAX_VALUE);
         for (Chunk chunk = first; chunk != null; chunk = first) {
             removeFirst(chunk);
-context.write(chunk.take(), context.voidPromise());
+            context.write(chunk.take(), context.voidPromise());
         }
         context.flush();
         updatePending(context.channel());

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.link;
 
 import java.util.concurrent.TimeUnit;
+
 /**
  * Decides when a connection that sends many small packets is not read for a moment, so that one read takes many of them. A read costs several
  * microseconds in the kernel whatever its size, and so does the write to each receiver after it.
@@ -15,11 +16,13 @@ final class ReadCoalescing {
     private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     /** Larger reads cost by their bytes, so that fewer of them save little. */
     private static final int SMALL_READ_BYTES = 4 << 10;
+
     private static final double RATE_KEPT = 0.9;
     /** Pauses that end within so many periods have failed their trial. */
     private static final int TRIAL_PERIODS = 2;
     /** Then the rate without pauses is measured again. */
     private static final int PAUSING_PERIODS_MAX = 32;
+
     private static final int BACKOFF_PERIODS_MAX = 1024;
 
     private boolean isPausing;

@@ -1,10 +1,11 @@
 package dev.natsbroker.broker.link;
 
-import java.util.ArrayDeque;
 import io.netty.buffer.ByteBufAllocator;
+import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+
 /**
  * The chunks of an event loop that a socket took at once, for its next batch. Their memory is still in the processor's cache, and most
  * batches need neither the allocator nor new objects. Owned by the loop.

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.link;
 
-import java.util.function.IntFunction;
 import io.netty.buffer.ByteBufAllocator;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,9 +18,12 @@ public final class Staging {
 
     /** An empty one. */
     public Staging(ByteBufAllocator allocator) {
-        this(capacity -> Chunk.allocate(allocator, capacity)); }
+        this(capacity -> Chunk.allocate(allocator, capacity));
+    }
 
-Staging(IntFunction<Chunk> chunkOfCapacity) { this.chunkOfCapacity = chunkOfCapacity; }
+    Staging(IntFunction<Chunk> chunkOfCapacity) {
+        this.chunkOfCapacity = chunkOfCapacity;
+    }
 
     /** Whether nothing was added since the last flush. */
     public boolean isEmpty() {
@@ -65,11 +68,11 @@ Staging(IntFunction<Chunk> chunkOfCapacity) { this.chunkOfCapacity = chunkOfCapa
     private Chunk chunkFor(int needed) {
         Chunk chunk = last;
         return chunk != null && chunk.room() >= needed ? chunk : addChunk(needed);
-}
+    }
 
-private Chunk addChunk(int needed) {
-Chunk chunk = last;
-Chunk added = chunkOfCapacity.apply(Chunk.capacityFor(needed, chunk == null));
+    private Chunk addChunk(int needed) {
+        Chunk chunk = last;
+        Chunk added = chunkOfCapacity.apply(Chunk.capacityFor(needed, chunk == null));
         if (chunk == null) {
             first = added;
         } else {

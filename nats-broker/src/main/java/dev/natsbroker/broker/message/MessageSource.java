@@ -104,9 +104,9 @@ public final class MessageSource {
         return queues;
     }
 
-/** Whether the queue group is to be served: another server names the groups that its message is for. */
-public boolean isFor(byte[] queue) {
-QueueNames wanted = queues();
-return wanted == null || wanted.contains(queue);
-}
+    /** Whether the queue group is to be served: another server names the groups that its message is for. */
+    public boolean isFor(byte[] queue) {
+        QueueNames wanted = queues();
+        return wanted == null || wanted.contains(queue);
+    }
 }

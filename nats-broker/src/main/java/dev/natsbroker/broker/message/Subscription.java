@@ -35,8 +35,8 @@ public final class Subscription {
     @SuppressWarnings("UnusedVariable") // through DELIVERED
     private long delivered;
 
-/** Deliveries by the receiver's own thread, which need no atomic operation while there is no limit. */
-private long deliveredByOwner;
+    /** Deliveries by the receiver's own thread, which need no atomic operation while there is no limit. */
+    private long deliveredByOwner;
 
     /** An interest of {@code sink} in {@code subject}, as a member of {@code queue} if given, named {@code sid} by the client. */
     public Subscription(MessageSink sink, byte[] subject, byte @Nullable [] queue, byte[] sid) {
@@ -117,9 +117,9 @@ private long deliveredByOwner;
     /** Sets the number of messages, counted from SUB, after which it ends; 0 for no limit. */
     public void deliveredMax(long max) {
         long own = deliveredByOwner;
-deliveredByOwner = 0;
-DELIVERED.getAndAdd(this, own);
-this.deliveredMax = max;
+        deliveredByOwner = 0;
+        DELIVERED.getAndAdd(this, own);
+        this.deliveredMax = max;
     }
 
     /**
@@ -128,11 +128,11 @@ this.deliveredMax = max;
      * @param byOwner whether the calling thread is the receiver's
      * @return a positive number, which is that of this delivery if there is a limit; -1 if the limit was reached before
      */
-public long countDelivery(boolean byOwner) {
-long max = deliveredMax;
-if (byOwner && max == 0) {
-return ++deliveredByOwner;
-}
+    public long countDelivery(boolean byOwner) {
+        long max = deliveredMax;
+        if (byOwner && max == 0) {
+            return ++deliveredByOwner;
+        }
         long number = (long) DELIVERED.getAndAdd(this, 1L) + 1;
         if (max > 0 && number > max) {
             DELIVERED.getAndAdd(this, -1L);

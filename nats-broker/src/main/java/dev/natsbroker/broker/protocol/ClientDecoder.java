@@ -36,18 +36,18 @@ public final class ClientDecoder extends OperationDecoder<ClientOperations> {
     }
 
     /** Publishes the common message that ends at {@code firstEnd}, and those that repeat its control line. */
-private int publishBurst(ClientOperations client, byte[] bytes, int firstEnd, int to) {
-int end;
-int next = firstEnd;
-do {
-end = next;
-client.onPublish(common.message());
-next = common.decodeRepeated(bytes, end, to);
-} while (next != CommonPublish.NOT_COMMON && client.isDecoding());
-return end;
-}
+    private int publishBurst(ClientOperations client, byte[] bytes, int firstEnd, int to) {
+        int end;
+        int next = firstEnd;
+        do {
+            end = next;
+            client.onPublish(common.message());
+            next = common.decodeRepeated(bytes, end, to);
+        } while (next != CommonPublish.NOT_COMMON && client.isDecoding());
+        return end;
+    }
 
-private int decodeP(ClientOperations client, byte[] bytes, int at, int to) {
+    private int decodeP(ClientOperations client, byte[] bytes, int at, int to) {
         if (at + 1 == to) {
             return INCOMPLETE;
         }

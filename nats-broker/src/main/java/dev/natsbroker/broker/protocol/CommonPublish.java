@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.protocol;
 
-import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.subject.Subjects;
 
 /**
  * Recognises PUB in the form in which clients send it, whole in the read buffer: {@code PUB subject [reply] size CRLF payload
@@ -17,12 +17,12 @@ final class CommonPublish {
 
     private final Message message = new Message();
     private int size;
-private int lineStart;
-/** With its CRLF. */
-private int lineLength;
+    private int lineStart;
+    /** With its CRLF. */
+    private int lineLength;
 
-private int subjectLength;
-private int replyLength;
+    private int subjectLength;
+    private int replyLength;
 
     /** The message of the last successful call. */
     Message message() {
@@ -54,35 +54,39 @@ private int replyLength;
             if (lineEnd == NOT_COMMON) {
                 return NOT_COMMON;
             }
-            
+
             replyLength = replyEnd - second;
         }
-        if (lineEnd - subjectStart > controlLineMax || size > payloadMax) { return NOT_COMMON; }
-lineStart = at;
-lineLength = lineEnd + 2 - at;
-subjectLength = subjectEnd - subjectStart;
-return show(bytes, at, to);
-}
+        if (lineEnd - subjectStart > controlLineMax || size > payloadMax) {
+            return NOT_COMMON;
+        }
+        lineStart = at;
+        lineLength = lineEnd + 2 - at;
+        subjectLength = subjectEnd - subjectStart;
+        return show(bytes, at, to);
+    }
 
-/**
+    /**
      * The same for a message that follows the decoded one in these bytes, if it has the same control line: a burst often has one subject and
      * one size, and comparing a line costs less than reading it.
      */
-int decodeRepeated(byte[] bytes, int at, int to) {
-return to - at > lineLength && Subjects.equal(bytes, lineStart, bytes, at, lineLength) ? show(bytes, at, to) : NOT_COMMON;
-}
+    int decodeRepeated(byte[] bytes, int at, int to) {
+        return to - at > lineLength && Subjects.equal(bytes, lineStart, bytes, at, lineLength)
+                ? show(bytes, at, to)
+                : NOT_COMMON;
+    }
 
-private int show(byte[] bytes, int at, int to) {
-int payloadEnd = at + lineLength + size;
-if (payloadEnd + 2 > to || bytes[payloadEnd] != '\r' || bytes[payloadEnd + 1] != '\n') { return NOT_COMMON; }
-int second = at + VERB_LENGTH + subjectLength + 1;
-message.point(bytes, at + VERB_LENGTH, subjectLength, second, replyLength);
-message.body(at + lineLength, 0, size);
+    private int show(byte[] bytes, int at, int to) {
+        int payloadEnd = at + lineLength + size;
+        if (payloadEnd + 2 > to || bytes[payloadEnd] != '\r' || bytes[payloadEnd + 1] != '\n') {
+            return NOT_COMMON;
+        }
+        int second = at + VERB_LENGTH + subjectLength + 1;
+        message.point(bytes, at + VERB_LENGTH, subjectLength, second, replyLength);
+        message.body(at + lineLength, 0, size);
         message.tail(bytes, second, payloadEnd + 2 - second);
         return payloadEnd + 2;
     }
-
-    
 
     /** Reads one to nine digits up to CRLF into {@link #size}; returns the position of the CR. */
     private int sizeEnd(byte[] bytes, int from, int to) {

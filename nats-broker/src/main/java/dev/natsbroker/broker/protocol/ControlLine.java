@@ -24,26 +24,28 @@ final class ControlLine {
      * @return whether the line is whole; if not, only {@link #argumentsLength()} means something
      */
     boolean scan(byte[] bytes, int start, int to) {
-return scanCanonical(bytes, start, to) || scanAny(bytes, start, to);
-}
+        return scanCanonical(bytes, start, to) || scanAny(bytes, start, to);
+    }
 
-/** The short way for a whole, canonical line; false for any other. */
-private boolean scanCanonical(byte[] bytes, int start, int to) {
-arguments.reset(bytes);
-int at = start;
-while (bytes[at] == ' ') {
-int tokenEnd = Words.tokenEnd(bytes, at + 1, to);
-if (tokenEnd == at + 1 || tokenEnd + 1 >= to) { return false; }
-arguments.add(at + 1, tokenEnd);
-at = tokenEnd;
-}
-argumentsLength = at - (start + 1);
-end = at + 2;
-canonical = bytes[at] == '\r' && bytes[at + 1] == '\n';
-return canonical;
-}
+    /** The short way for a whole, canonical line; false for any other. */
+    private boolean scanCanonical(byte[] bytes, int start, int to) {
+        arguments.reset(bytes);
+        int at = start;
+        while (bytes[at] == ' ') {
+            int tokenEnd = Words.tokenEnd(bytes, at + 1, to);
+            if (tokenEnd == at + 1 || tokenEnd + 1 >= to) {
+                return false;
+            }
+            arguments.add(at + 1, tokenEnd);
+            at = tokenEnd;
+        }
+        argumentsLength = at - (start + 1);
+        end = at + 2;
+        canonical = bytes[at] == '\r' && bytes[at + 1] == '\n';
+        return canonical;
+    }
 
-private boolean scanAny(byte[] bytes, int start, int to) {
+    private boolean scanAny(byte[] bytes, int start, int to) {
         arguments.reset(bytes);
         canonical = true;
         int first = -1;
@@ -82,9 +84,9 @@ private boolean scanAny(byte[] bytes, int start, int to) {
     /** Any byte but a blank and a line end belongs to an argument; a CR does unless LF follows or it is the last byte read. */
     private static int skipToken(byte[] bytes, int from, int to) {
         int i = Words.tokenEnd(bytes, from, to);
-while (i < to && !isBlank(bytes[i]) && !isLineEnd(bytes, i, to)) {
-i = Words.tokenEnd(bytes, i + 1, to);
-}
+        while (i < to && !isBlank(bytes[i]) && !isLineEnd(bytes, i, to)) {
+            i = Words.tokenEnd(bytes, i + 1, to);
+        }
         return i;
     }
 

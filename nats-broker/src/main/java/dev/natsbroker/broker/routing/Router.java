@@ -97,8 +97,8 @@ public final class Router {
     public int publish(Message message, RouteCache routes, MessageSource source) {
         Route route = routes.find(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
         Matches<Subscription> matches = route.matches();
-        
-if (!route.isLocal() || source == MessageSource.SERVICE_IMPORT) {
+
+        if (!route.isLocal() || source.isForGroupsOnly() || source == MessageSource.SERVICE_IMPORT) {
             return wide.deliver(message, matches, source, null);
         }
         MessageSink skipped = source.skipped();

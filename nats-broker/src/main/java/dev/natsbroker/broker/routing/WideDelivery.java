@@ -11,7 +11,9 @@ import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.Matches;
 import dev.natsbroker.broker.trace.Trace;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,8 @@ final class WideDelivery {
     private static final int OTHER_CLUSTER = 4;
     /** Farther than any member that may be chosen: of more other clusters, the last ones count as equally far. */
     private static final int OUT_OF_REACH = OTHER_CLUSTER + 8;
+    /** The queue group of the streams that answer direct gets. */
+    private static final byte[] SYSTEM_QUEUE = "_sys_".getBytes(StandardCharsets.US_ASCII);
 
     /** A server that gets the message, and what it has to do with it. */
     private static final class Departure {
@@ -67,7 +71,7 @@ final class WideDelivery {
             offerPlain(message, matches.plain(i), source);
             batch.flushIfWide();
         }
-        
+
         for (int g = 0, n = matches.groupCount(); g < n; g++) {
             if (source.isFor(matches.queue(g))) {
                 offerToGroup(message, matches, g, source);
@@ -123,15 +127,31 @@ final class WideDelivery {
     /** Asks members until one takes the message, the nearest first; another server is not asked but always takes it. */
     private void offerToGroup(Message message, Matches<Subscription> matches, int group, MessageSource source) {
         if (matches.groupSize(group) == 1) {
-Subscription only = matches.member(group, 0);
-if (distance(only, source) < OUT_OF_REACH) { offerMember(message, only, matches.queue(group)); }
-return;
-}
-boolean isServed = false;
+            Subscription only = matches.member(group, 0);
+            if (distance(only, source) < OUT_OF_REACH) {
+                offerMember(message, only, matches.queue(group));
+            }
+            return;
+        }
+        boolean isServed =
+                Arrays.equals(matches.queue(group), SYSTEM_QUEUE) && offerHere(message, matches, group, source);
         for (int distance = 0; distance < OUT_OF_REACH && !isServed; distance++) {
             int weight = weightAt(distance, matches, group, source);
             isServed = weight > 0 && offerAt(distance, weight, message, matches, group, source);
         }
+    }
+
+    /** A replica on this server saves a hop, and answers while another server hangs. */
+    private boolean offerHere(Message message, Matches<Subscription> matches, int group, MessageSource source) {
+        int size = matches.groupSize(group);
+        int first = random.nextInt(size);
+        for (int i = 0; i < size; i++) {
+            Subscription member = matches.member(group, (first + i) % size);
+            if (member.isOfReceiver() && distance(member, source) == 0 && offer(message, member)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static int weightAt(int distance, Matches<Subscription> matches, int group, MessageSource source) {

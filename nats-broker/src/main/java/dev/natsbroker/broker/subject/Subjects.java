@@ -273,18 +273,23 @@ public final class Subjects {
      * {@link Arrays#equals(byte[], int, int, byte[], int, int)}, which is made for long ones.
      */
     public static boolean equal(byte[] a, int aOff, byte[] b, int bOff, int len) {
-        if (len < Long.BYTES) { return shortWord(a, aOff, len) == shortWord(b, bOff, len); }
+        if (len < Long.BYTES) {
+            return shortWord(a, aOff, len) == shortWord(b, bOff, len);
+        }
         int last = len - Long.BYTES;
         if (len > 3 * Long.BYTES) {
-// Subjects mostly differ at their ends.
-return isSameWord(a, aOff + last, b, bOff + last) && Arrays.equals(a, aOff, aOff + last, b, bOff, bOff + last);
-}
-int middle = last >> 1;
-return isSameWord(a, aOff + last, b, bOff + last) && isSameWord(a, aOff + middle, b, bOff + middle) && isSameWord(a, aOff, b, bOff);
-}
+            // Subjects mostly differ at their ends.
+            return isSameWord(a, aOff + last, b, bOff + last)
+                    && Arrays.equals(a, aOff, aOff + last, b, bOff, bOff + last);
+        }
+        int middle = last >> 1;
+        return isSameWord(a, aOff + last, b, bOff + last)
+                && isSameWord(a, aOff + middle, b, bOff + middle)
+                && isSameWord(a, aOff, b, bOff);
+    }
 
-private static boolean isSameWord(byte[] a, int aOff, byte[] b, int bOff) {
-return (long) LONGS.get(a, aOff) == (long) LONGS.get(b, bOff);
+    private static boolean isSameWord(byte[] a, int aOff, byte[] b, int bOff) {
+        return (long) LONGS.get(a, aOff) == (long) LONGS.get(b, bOff);
     }
 
     static boolean equal(byte[] key, byte[] b, int off, int len) {
@@ -315,8 +320,8 @@ return (long) LONGS.get(a, aOff) == (long) LONGS.get(b, bOff);
             return low | (long) (int) INTS.get(b, off + len - Integer.BYTES) << 32;
         }
         long word = len > 0 ? b[off] & 0xFF : 0;
-word = len > 1 ? word << 8 | (b[off + 1] & 0xFF) : word;
-return len > 2 ? word << 8 | (b[off + 2] & 0xFF) : word;
+        word = len > 1 ? word << 8 | (b[off + 1] & 0xFF) : word;
+        return len > 2 ? word << 8 | (b[off + 2] & 0xFF) : word;
     }
 
     /** Both halves of the 128-bit product: every input bit reaches every output bit. */

@@ -1,7 +1,8 @@
 package dev.natsbroker.broker.link;
 
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
 
 class ReadCoalescingTest {
     private static final long RUN_NANOS = 1_000_000_000;

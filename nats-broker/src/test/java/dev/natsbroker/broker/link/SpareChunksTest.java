@@ -1,10 +1,11 @@
 package dev.natsbroker.broker.link;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.netty.buffer.UnpooledByteBufAllocator;
 
 class SpareChunksTest {
     private final SpareChunks spares = new SpareChunks(UnpooledByteBufAllocator.DEFAULT);

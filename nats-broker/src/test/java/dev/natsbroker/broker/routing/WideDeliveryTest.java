@@ -110,6 +110,20 @@ class WideDeliveryTest {
     }
 
     @Test
+    void shouldLeaveDirectGetsToAReplicaOnThisServer() {
+        // given
+        subscribe(route, "a", "_sys_", 2);
+        subscribe(client, "a", "_sys_", 1);
+
+        // when
+        publish(30, publisher);
+
+        // then
+        assertThat(client.received).isEqualTo(30);
+        assertThat(route.received).isEmpty();
+    }
+
+    @Test
     void shouldPreferTheClusterToLeafNodes() {
         // given
         subscribe(leaf, "a", "q", 10);
