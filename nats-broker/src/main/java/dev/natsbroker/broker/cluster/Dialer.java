@@ -109,7 +109,7 @@ public final class Dialer {
             public void connected(Channel channel, LoopContext loop) {
                 // First: the connection may end at once, and has to be made again then.
                 owner.run(Dialer.this::succeeded);
-                target.connected(new PeerSocket(channel, loop));
+                target.connected(new PeerSocket(channel, loop, network));
             }
 
             @Override

@@ -17,7 +17,7 @@ public final class PeerPort implements AutoCloseable {
                     host,
                     Math.max(0, port),
                     network,
-                    (channel, loop) -> acceptor.accept(new PeerSocket(channel, loop)));
+                    (channel, loop) -> acceptor.accept(new PeerSocket(channel, loop, network)));
         } catch (RuntimeException e) {
             throw BindFailedException.of(host, port, e);
         }

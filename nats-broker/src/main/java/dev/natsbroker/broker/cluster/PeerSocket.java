@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.cluster;
 
+import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.transport.PeerTls;
 import dev.natsbroker.broker.transport.SocketListener;
@@ -17,7 +18,10 @@ public final class PeerSocket {
     private final Channel channel;
     private final LoopContext loop;
 
-    PeerSocket(Channel channel, LoopContext loop) {
+    private final Network network;
+
+PeerSocket(Channel channel, LoopContext loop, Network network) {
+this.network = network;
         this.channel = channel;
         this.loop = loop;
     }
@@ -36,9 +40,7 @@ public final class PeerSocket {
     public void accept(PeerConnection connection, @Nullable PeerTls tls) {
         attach(connection);
         if (tls == null) {
-            connection.open();
-        } else {
-            tls.accept(channel, connection, loop.timers());
+            openPlain(connection); } else { tls.accept(channel, connection, loop.timers());
         }
     }
 
@@ -60,9 +62,7 @@ public final class PeerSocket {
     public void connect(PeerConnection connection, @Nullable PeerTls tls, String host, int port) {
         attach(connection);
         if (tls == null) {
-            connection.open();
-        } else {
-            connection.openBeforeTls(false);
+            openPlain(connection); } else { connection.openBeforeTls(false);
             tls.connect(channel, host, port, connection);
         }
     }
@@ -71,4 +71,10 @@ public final class PeerSocket {
         SocketListener.keepReadBuffers(channel); // larger reads than Netty's default
         channel.pipeline().addFirst(HANDLER, connection);
     }
+
+/** Not for leaf nodes, which may begin TLS later. */
+private void openPlain(PeerConnection connection) {
+network.shareReadBuffer(channel);
+connection.open();
+}
 }

@@ -11,7 +11,8 @@ final class Backlog {
     /** A peer with more than this waiting makes its publishers pause shortly, so that queues stay in the cache. */
     private static final long SOFT_PENDING = 4L << 20;
 
-    private static final long SOFT_STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long AMPLE_MAX_PENDING = 32L * ReadSize.BYTES_MAX;
+private static final long SOFT_STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final OutboundLink link;
     private final LinkOwner owner;
@@ -49,7 +50,12 @@ final class Backlog {
         return true;
     }
 
-    /** The socket took what it could. */
+    /** Whether the peer is so far from its limits that the largest reads of many publishers cannot take it there. */
+boolean isShort(long stagedBytes) {
+return queue.pendingBytes() + stagedBytes < SOFT_PENDING / 2 && link.limits().maxPending() >= AMPLE_MAX_PENDING;
+}
+
+/** The socket took what it could. */
     void flushed() {
         long pending = queue.pendingBytes();
         if (pending > link.limits().maxPending()) {

@@ -21,7 +21,7 @@ import java.util.random.RandomGenerator;
  * owned by that loop's thread.
  */
 public final class LoopContext implements LaneHost {
-    /** Bytes of one read; what a socket holds beyond that is read after the receivers of this read were served. */
+    /** Bytes that are decoded at a time, and the usual {@linkplain ReadSize size of a read}. */
     public static final int READ_SIZE = 128 << 10;
 
     /** The part of the memory outside of the heap in which bytes may wait for clients; the rest is for what is on its way. */

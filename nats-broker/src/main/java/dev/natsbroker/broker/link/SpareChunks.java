@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * batches need neither the allocator nor new objects. Owned by the loop.
  */
 final class SpareChunks {
-    /** Of each size. */
-    private static final int KEPT_MAX = 8;
+    /** Of each size; the large ones hold what the largest read brings for one receiver. */
+private static final int KEPT_MAX = 20;
 
     private final ByteBufAllocator allocator;
     private final Deque<Chunk> small = new ArrayDeque<>();

@@ -11,7 +11,9 @@ public final class DeliveryBatch {
     /** More receivers than this are flushed early: it bounds the memory that a wide fan-out stages. */
     private static final int TOUCHED_MAX = 512;
 
-    private final int index;
+    private static final int FEW_RECEIVERS = 4;
+
+private final int index;
     private final Runnable handOver;
     private final List<BatchedOutput> touched = new ArrayList<>();
     private final List<BatchedOutput> touchedElsewhere = new ArrayList<>();
@@ -43,7 +45,19 @@ public final class DeliveryBatch {
         touchedElsewhere.add(output);
     }
 
-    /** Flushes early if very many receivers wait; called between two messages or deliveries. */
+    /** Whether the flush can wait for more messages: there are few receivers, and all keep up. */
+public boolean mayGrow() {
+return stallNanos == 0 && touched.size() + touchedElsewhere.size() <= FEW_RECEIVERS && keepUp(touched) && keepUp(touchedElsewhere);
+}
+
+private boolean keepUp(List<BatchedOutput> outputs) {
+for (int i = 0; i < outputs.size(); i++) {
+if (!outputs.get(i).keepsUp(this)) { return false; }
+}
+return true;
+}
+
+/** Flushes early if very many receivers wait; called between two messages or deliveries. */
     public void flushIfWide() {
         if (touched.size() + touchedElsewhere.size() >= TOUCHED_MAX) {
             flush();

@@ -48,7 +48,7 @@ public final class EventLoops implements Network {
         contexts = LoopContext.ofLoops(loops, clock, () -> new LoopRandom(random.nextLong()));
         for (LoopContext context : contexts) {
             byLoop.put(context.eventLoop(), context);
-            readBuffers.put(context.eventLoop(), new LoopReadBuffer(LoopContext.READ_SIZE));
+            readBuffers.put(context.eventLoop(), new LoopReadBuffer());
         }
     }
 
@@ -136,7 +136,7 @@ public final class EventLoops implements Network {
     @Override
     public void shareReadBuffer(Channel channel) {
         if (sharesReadBuffers) {
-            channel.config().setRecvByteBufAllocator(readBufferOf(channel.eventLoop()));
+            readBufferOf(channel.eventLoop()).shareWith(channel);
         } else {
             SocketListener.keepReadBuffers(channel);
         }

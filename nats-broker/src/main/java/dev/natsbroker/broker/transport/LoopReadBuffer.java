@@ -2,44 +2,67 @@ package dev.natsbroker.broker.transport;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
+import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.link.ReadSize;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
-import io.netty.channel.RecvByteBufAllocator;
 
 /**
  * One read buffer for all connections of an event loop: a connection needs it only while its bytes are decoded, so an idle
- * connection holds none. One read is served before the next is made, which keeps the receivers' batches small enough for the
- * processor's cache. Owned by the loop.
+ * connection holds none. One read is served before the next is made. Owned by the loop.
  */
-final class LoopReadBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
-    private final int capacity;
-    private final ByteBuf shared;
+final class LoopReadBuffer {
+    private ByteBuf shared = allocate(LoopContext.READ_SIZE);
 
-    LoopReadBuffer(int capacity) {
-        super(1);
-        this.capacity = capacity;
-        this.shared = Unpooled.unreleasableBuffer(Unpooled.directBuffer(capacity, capacity));
+    private static ByteBuf allocate(int capacity) {
+        return Unpooled.unreleasableBuffer(Unpooled.directBuffer(capacity, capacity));
     }
 
-    @Override
-    @SuppressWarnings("deprecation") // Handle is what the super class asks for
-    public RecvByteBufAllocator.Handle newHandle() {
-        return new SharedHandle();
+    /** Has {@code channel} read into this buffer; to be called before its first read. */
+    void shareWith(Channel channel) {
+        ReadSize size = new ReadSize();
+        channel.attr(ReadSize.KEY).set(size);
+        channel.config().setRecvByteBufAllocator(new Reads(size));
+    }
+
+    /** Netty reads up to the end of a buffer, so a smaller read begins further in. */
+    private ByteBuf withRoom(int bytes) {
+        if (shared.capacity() < bytes) {
+            ByteBuf larger = allocate(bytes);
+            release();
+            shared = larger;
+        }
+        int start = shared.capacity() - bytes;
+        return shared.setIndex(start, start);
     }
 
     void release() {
         shared.unwrap().release();
     }
 
-    private final class SharedHandle extends MaxMessageHandle {
-        @Override
-        public int guess() {
-            return capacity;
+    private final class Reads extends DefaultMaxMessagesRecvByteBufAllocator {
+        private final ReadSize size;
+
+        Reads(ReadSize size) {
+            super(1);
+            this.size = size;
         }
 
         @Override
-        public ByteBuf allocate(ByteBufAllocator allocator) {
-            return shared.clear();
+        @SuppressWarnings("deprecation") // Handle is what the super class asks for
+        public Handle newHandle() {
+            return new MaxMessageHandle() {
+                @Override
+                public int guess() {
+                    return size.bytes();
+                }
+
+                @Override
+                public ByteBuf allocate(ByteBufAllocator allocator) {
+                    return withRoom(size.bytes());
+                }
+            };
         }
     }
 }

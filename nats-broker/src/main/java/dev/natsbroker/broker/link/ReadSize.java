@@ -1,0 +1,36 @@
+package dev.natsbroker.broker.link;
+
+import java.util.concurrent.TimeUnit;
+import io.netty.util.AttributeKey;
+
+/**
+ * How many bytes the next read of a connection may take. The kernel needs less time for a few large reads and writes than for many small
+ * ones. But the other connections of the loop wait while a read is served, and a publisher can only be paused between two reads. So reads
+ * grow only while they are served quickly and their receivers keep up. Owned by the connection's event loop.
+ */
+public final class ReadSize {
+    /** Where a channel has its read size, if that can vary. */
+    public static final AttributeKey<ReadSize> KEY = AttributeKey.valueOf(ReadSize.class, "size");
+
+    static final int BYTES_MAX = 1 << 20;
+
+    private static final long SERVING_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private int bytes = LoopContext.READ_SIZE;
+
+    /** The limit for the next read. */
+    public int bytes() {
+        return bytes;
+    }
+
+    /** A read of {@code length} bytes was served in {@code nanos}. */
+void served(int length, long nanos, boolean receiversKeepUp) {
+if (!receiversKeepUp) { bytes = LoopContext.READ_SIZE; } else if (nanos > SERVING_NANOS_MAX) {
+            bytes = Math.max(bytes / 2, LoopContext.READ_SIZE);
+        } else if (length == bytes && 2 * nanos <= SERVING_NANOS_MAX) {
+            bytes = Math.min(2 * bytes, BYTES_MAX);
+        }
+    }
+
+    
+}
