@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.cluster;
 
-import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.transport.PeerTls;
 import dev.natsbroker.broker.transport.SocketListener;
 import dev.natsbroker.broker.transport.TlsGate;
@@ -20,8 +20,8 @@ public final class PeerSocket {
 
     private final Network network;
 
-PeerSocket(Channel channel, LoopContext loop, Network network) {
-this.network = network;
+    PeerSocket(Channel channel, LoopContext loop, Network network) {
+        this.network = network;
         this.channel = channel;
         this.loop = loop;
     }
@@ -40,7 +40,9 @@ this.network = network;
     public void accept(PeerConnection connection, @Nullable PeerTls tls) {
         attach(connection);
         if (tls == null) {
-            openPlain(connection); } else { tls.accept(channel, connection, loop.timers());
+            openPlain(connection);
+        } else {
+            tls.accept(channel, connection, loop.timers());
         }
     }
 
@@ -62,7 +64,9 @@ this.network = network;
     public void connect(PeerConnection connection, @Nullable PeerTls tls, String host, int port) {
         attach(connection);
         if (tls == null) {
-            openPlain(connection); } else { connection.openBeforeTls(false);
+            openPlain(connection);
+        } else {
+            connection.openBeforeTls(false);
             tls.connect(channel, host, port, connection);
         }
     }
@@ -72,9 +76,9 @@ this.network = network;
         channel.pipeline().addFirst(HANDLER, connection);
     }
 
-/** Not for leaf nodes, which may begin TLS later. */
-private void openPlain(PeerConnection connection) {
-network.shareReadBuffer(channel);
-connection.open();
-}
+    /** Not for leaf nodes, which may begin TLS later. */
+    private void openPlain(PeerConnection connection) {
+        network.shareReadBuffer(channel);
+        connection.open();
+    }
 }

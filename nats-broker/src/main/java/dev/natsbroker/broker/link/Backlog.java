@@ -9,10 +9,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class Backlog {
     /** A peer with more than this waiting makes its publishers pause shortly, so that queues stay in the cache. */
-    private static final long SOFT_PENDING = 4L << 20;
+    static final long SOFT_PENDING = 4L << 20;
 
     private static final long AMPLE_MAX_PENDING = 32L * ReadSize.BYTES_MAX;
-private static final long SOFT_STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long SOFT_STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final OutboundLink link;
     private final LinkOwner owner;
@@ -51,11 +51,12 @@ private static final long SOFT_STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     }
 
     /** Whether the peer is so far from its limits that the largest reads of many publishers cannot take it there. */
-boolean isShort(long stagedBytes) {
-return queue.pendingBytes() + stagedBytes < SOFT_PENDING / 2 && link.limits().maxPending() >= AMPLE_MAX_PENDING;
-}
+    boolean isShort(long stagedBytes) {
+        return queue.pendingBytes() + stagedBytes < SOFT_PENDING / 2
+                && link.limits().maxPending() >= AMPLE_MAX_PENDING;
+    }
 
-/** The socket took what it could. */
+    /** The socket took what it could. */
     void flushed() {
         long pending = queue.pendingBytes();
         if (pending > link.limits().maxPending()) {

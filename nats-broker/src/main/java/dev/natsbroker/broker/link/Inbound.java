@@ -59,43 +59,45 @@ public final class Inbound {
     /** Decodes what was read, then serves the receivers of it. */
     public void read(ByteBuf buffer) {
         int size = buffer.readableBytes();
-if (size < LoopContext.READ_SIZE) {
-    decodeNext(buffer);
-    serveReceivers();
-} else {
-    readLarge(buffer);
-}
+        if (size < LoopContext.READ_SIZE) {
+            decodeNext(buffer);
+            serveReceivers();
+        } else {
+            readLarge(buffer);
+        }
         if (reader.allowsCoalescing() && coalescing.countRead(size, System.nanoTime()) && mayPauseBriefly()) {
             stall(ReadCoalescing.PAUSE_NANOS);
         }
     }
 
     private void readLarge(ByteBuf buffer) {
-int length = buffer.readableBytes();
-long begun = System.nanoTime();
-boolean mayGrow = true;
-do {
-    decodeNext(buffer);
-    mayGrow &= loop.batch().mayGrow();
-    if (!mayGrow) { serveReceivers(); }
-} while (buffer.isReadable() && !reader.isClosing());
-serveReceivers();
-ReadSize size = link.context().channel().attr(ReadSize.KEY).get();
-if (size != null) {
-size.served(length, System.nanoTime() - begun, mayGrow);
-}
-}
+        int length = buffer.readableBytes();
+        long begun = System.nanoTime();
+        boolean mayGrow = true;
+        do {
+            decodeNext(buffer);
+            mayGrow &= loop.batch().mayGrow();
+            if (!mayGrow) {
+                serveReceivers();
+            }
+        } while (buffer.isReadable() && !reader.isClosing());
+        serveReceivers();
+        ReadSize size = link.context().channel().attr(ReadSize.KEY).get();
+        if (size != null) {
+            size.served(length, System.nanoTime() - begun, mayGrow);
+        }
+    }
 
-private void decodeNext(ByteBuf buffer) {
-if (!reader.isClosing()) {
-byte[] bytes = loop.readBytes();
-int length = Math.min(buffer.readableBytes(), bytes.length);
-buffer.readBytes(bytes, 0, length);
-decode(bytes, length);
-}
-}
+    private void decodeNext(ByteBuf buffer) {
+        if (!reader.isClosing()) {
+            byte[] bytes = loop.readBytes();
+            int length = Math.min(buffer.readableBytes(), bytes.length);
+            buffer.readBytes(bytes, 0, length);
+            decode(bytes, length);
+        }
+    }
 
-/** Only the native transports wait for less than a millisecond. */
+    /** Only the native transports wait for less than a millisecond. */
     private boolean mayPauseBriefly() {
         return link.limits().stallFastProducers() && link.context().channel() instanceof UnixChannel;
     }
@@ -109,10 +111,10 @@ decode(bytes, length);
         if (used < length && !reader.isClosing()) {
             hold(bytes, used, length);
         }
-        }
+    }
 
-private void serveReceivers() {
-loop.flush();
+    private void serveReceivers() {
+        loop.flush();
         long stallNanos = loop.batch().takeStallNanos();
         if (stallNanos > 0) {
             reader.stalled(stallNanos);
@@ -135,7 +137,7 @@ loop.flush();
         heldBytes = null;
         if (bytes != null && !reader.isClosing()) {
             decode(bytes, bytes.length);
-serveReceivers();
+            serveReceivers();
         }
         readAgain();
         loop.flush();

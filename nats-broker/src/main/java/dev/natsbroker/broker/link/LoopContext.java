@@ -27,11 +27,14 @@ public final class LoopContext implements LaneHost {
     /** The part of the memory outside of the heap in which bytes may wait for clients; the rest is for what is on its way. */
     private static final int OUTBOUND_SHARE = 2;
 
+    /** The part of it that all loops together may keep as spare chunks. */
+    private static final int SPARE_SHARE = 64;
+
     private final EventLoop eventLoop;
     private final LoopContext[] siblings;
     private final byte[] readBytes = new byte[READ_SIZE];
     private final ByteBufAllocator allocator = ByteBufAllocator.DEFAULT;
-    private final SpareChunks spareChunks = new SpareChunks(allocator);
+    private final SpareChunks spareChunks;
     private final LoopCounters counters = new LoopCounters();
     private final PublishingThreads publishingThreads;
     private final HandOver handOver;
@@ -55,6 +58,7 @@ public final class LoopContext implements LaneHost {
             RandomGenerator random) {
         this.eventLoop = eventLoop;
         this.siblings = siblings;
+        this.spareChunks = new SpareChunks(allocator, ProcessMemory.directMax() / SPARE_SHARE / siblings.length);
         this.publishingThreads = publishingThreads;
         this.outboundMemory = outboundMemory;
         this.handOver = publishingThreads.add();

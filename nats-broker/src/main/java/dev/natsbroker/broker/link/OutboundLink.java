@@ -104,11 +104,11 @@ public final class OutboundLink implements BatchedOutput {
     }
 
     @Override
-public boolean keepsUp(DeliveryBatch batch) {
-return backlog.isShort(staging(batch).bytes());
-}
+    public boolean keepsUp(DeliveryBatch batch) {
+        return backlog.isShort(staging(batch).bytes());
+    }
 
-@Override
+    @Override
     public void flush(DeliveryBatch batch) {
         if (batch != loop.batch()) {
             loop.publishingThreads().handOver(batch.index()).add(this, remote.at(batch.index()));

@@ -59,25 +59,25 @@ final class OutboundQueue {
     void flush(ChannelHandlerContext context) {
         Channel channel = context.channel();
         for (Chunk chunk = first; chunk != null && channel.isWritable(); chunk = first) {
-    writeFrom(chunk, context);
-}
-updatePending(channel);
-}
+            writeFrom(chunk, context);
+        }
+        updatePending(channel);
+    }
 
-/** Stays below the channel's water mark if it can: crossing that costs two events, and the chunks are not reused. */
-private void writeFrom(Chunk head, ChannelHandlerContext context) {
-Chunk written = null;
-Chunk chunk = head;
-do {
-    removeFirst(chunk);
-    chunk.next = written;
-    written = chunk;
-    context.write(chunk.lend(), context.voidPromise());
-    chunk = first;
-} while (chunk != null && chunk.length() < context.channel().bytesBeforeUnwritable());
-context.flush();
-loop.spareChunks().takeBack(written);
-}
+    /** Stays below the channel's water mark if it can: crossing that costs two events, and the chunks are not reused. */
+    private void writeFrom(Chunk head, ChannelHandlerContext context) {
+        Chunk written = null;
+        Chunk chunk = head;
+        do {
+            removeFirst(chunk);
+            chunk.next = written;
+            written = chunk;
+            context.write(chunk.lend(), context.voidPromise());
+            chunk = first;
+        } while (chunk != null && chunk.length() < context.channel().bytesBeforeUnwritable());
+        context.flush();
+        loop.spareChunks().takeBack(written);
+    }
 
     /**
      * Writes everything, whether or not the socket's buffer has room: for a connection that ends after it.

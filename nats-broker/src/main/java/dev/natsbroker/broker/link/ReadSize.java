@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.link;
 
-import java.util.concurrent.TimeUnit;
 import io.netty.util.AttributeKey;
+import java.util.concurrent.TimeUnit;
 
 /**
  * How many bytes the next read of a connection may take. The kernel needs less time for a few large reads and writes than for many small
@@ -24,13 +24,13 @@ public final class ReadSize {
     }
 
     /** A read of {@code length} bytes was served in {@code nanos}. */
-void served(int length, long nanos, boolean receiversKeepUp) {
-if (!receiversKeepUp) { bytes = LoopContext.READ_SIZE; } else if (nanos > SERVING_NANOS_MAX) {
+    void served(int length, long nanos, boolean receiversKeepUp) {
+        if (!receiversKeepUp) {
+            bytes = LoopContext.READ_SIZE;
+        } else if (nanos > SERVING_NANOS_MAX) {
             bytes = Math.max(bytes / 2, LoopContext.READ_SIZE);
         } else if (length == bytes && 2 * nanos <= SERVING_NANOS_MAX) {
             bytes = Math.min(2 * bytes, BYTES_MAX);
         }
     }
-
-    
 }

@@ -7,19 +7,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The chunks of an event loop that a socket took at once, for its next batch. Their memory is still in the processor's cache, and most
+ * The chunks of an event loop that were written, for its next batch. Their memory is still in the processor's cache, and most
  * batches need neither the allocator nor new objects. Owned by the loop.
  */
 final class SpareChunks {
-    /** Of each size; the large ones hold what the largest read brings for one receiver. */
-private static final int KEPT_MAX = 20;
+    /** Of each size but the largest. */
+    private static final int KEPT_MAX = 8;
 
     private final ByteBufAllocator allocator;
+    private final long largeMax;
     private final Deque<Chunk> small = new ArrayDeque<>();
     private final Deque<Chunk> medium = new ArrayDeque<>();
     private final Deque<Chunk> large = new ArrayDeque<>();
 
-    SpareChunks(ByteBufAllocator allocator) {
+    /** Keeps large chunks for the usual backlog of one busy receiver, but no more than {@code bytesMax} of them. */
+    SpareChunks(ByteBufAllocator allocator, long bytesMax) {
+        this.largeMax = Math.min(bytesMax, Backlog.SOFT_PENDING) / Chunk.LARGE_CAPACITY;
         this.allocator = allocator;
     }
 
@@ -27,20 +30,26 @@ private static final int KEPT_MAX = 20;
     Chunk take(int capacity) {
         Deque<Chunk> kept = keptOf(capacity);
         Chunk spare = kept == null ? null : kept.pollLast();
-        return spare == null ? Chunk.allocate(allocator, capacity) : spare;
+        if (spare != null && spare.reclaim()) {
+            return spare;
+        }
+        Chunk.release(spare);
+        return Chunk.allocate(allocator, capacity);
     }
 
-    /** Takes back chunks that were {@linkplain Chunk#lend lent}. Those that the socket still holds become its own. */
+    /** Takes back chunks that were {@linkplain Chunk#lend lent}. Those that a socket still holds are used last, if it has sent them by then. */
     void takeBack(@Nullable Chunk chunks) {
         Chunk chunk = chunks;
         while (chunk != null) {
             Chunk next = chunk.next;
             chunk.next = null;
             Deque<Chunk> kept = keptOf(chunk.capacity());
-            if (kept != null && kept.size() < KEPT_MAX && chunk.reclaim()) {
+            if (kept == null || kept.size() >= (chunk.capacity() == Chunk.LARGE_CAPACITY ? largeMax : KEPT_MAX)) {
+                Chunk.release(chunk);
+            } else if (chunk.reclaim()) {
                 kept.addLast(chunk);
             } else {
-                Chunk.release(chunk);
+                kept.addFirst(chunk);
             }
             chunk = next;
         }

@@ -13,7 +13,7 @@ public final class DeliveryBatch {
 
     private static final int FEW_RECEIVERS = 4;
 
-private final int index;
+    private final int index;
     private final Runnable handOver;
     private final List<BatchedOutput> touched = new ArrayList<>();
     private final List<BatchedOutput> touchedElsewhere = new ArrayList<>();
@@ -46,18 +46,23 @@ private final int index;
     }
 
     /** Whether the flush can wait for more messages: there are few receivers, and all keep up. */
-public boolean mayGrow() {
-return stallNanos == 0 && touched.size() + touchedElsewhere.size() <= FEW_RECEIVERS && keepUp(touched) && keepUp(touchedElsewhere);
-}
+    public boolean mayGrow() {
+        return stallNanos == 0
+                && touched.size() + touchedElsewhere.size() <= FEW_RECEIVERS
+                && keepUp(touched)
+                && keepUp(touchedElsewhere);
+    }
 
-private boolean keepUp(List<BatchedOutput> outputs) {
-for (int i = 0; i < outputs.size(); i++) {
-if (!outputs.get(i).keepsUp(this)) { return false; }
-}
-return true;
-}
+    private boolean keepUp(List<BatchedOutput> outputs) {
+        for (int i = 0; i < outputs.size(); i++) {
+            if (!outputs.get(i).keepsUp(this)) {
+                return false;
+            }
+        }
+        return true;
+    }
 
-/** Flushes early if very many receivers wait; called between two messages or deliveries. */
+    /** Flushes early if very many receivers wait; called between two messages or deliveries. */
     public void flushIfWide() {
         if (touched.size() + touchedElsewhere.size() >= TOUCHED_MAX) {
             flush();

@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SpareChunksTest {
-    private final SpareChunks spares = new SpareChunks(UnpooledByteBufAllocator.DEFAULT);
+    private final SpareChunks spares = new SpareChunks(UnpooledByteBufAllocator.DEFAULT, Chunk.LARGE_CAPACITY);
     private final Chunk chunk = spares.take(Chunk.SMALL_CAPACITY);
 
     @Test
@@ -35,5 +36,30 @@ class SpareChunksTest {
         assertThat(unsent.toString(StandardCharsets.US_ASCII)).isEqualTo("a");
         assertThat(unsent.release()).isTrue();
         Chunk.release(next);
+    }
+
+    @Test
+    void shouldUseAChunkAgainThatTheSocketHasSentLater() {
+        chunk.put('a');
+        ByteBuf unsent = chunk.lend();
+        spares.takeBack(chunk);
+
+        unsent.release();
+
+        assertThat(spares.take(Chunk.SMALL_CAPACITY)).isSameAs(chunk);
+        assertThat(chunk.length()).isZero();
+        Chunk.release(chunk);
+    }
+
+    @Test
+    void shouldFreeLargeChunksBeyondItsLimit() {
+        Chunk kept = spares.take(Chunk.LARGE_CAPACITY);
+        Chunk surplus = spares.take(Chunk.LARGE_CAPACITY);
+
+        List.of(chunk, kept, surplus).forEach(spares::takeBack);
+
+        assertThat(kept.take().refCnt()).isOne();
+        assertThat(surplus.take().refCnt()).isZero();
+        spares.discard();
     }
 }
