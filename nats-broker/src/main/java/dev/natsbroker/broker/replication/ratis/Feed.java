@@ -23,13 +23,14 @@ final class Feed {
     private static final int REQUEST_BYTES = 256 << 10;
     private static final int WINDOW_BYTES = 2 << 20;
 
-    private record Sent(long first, long last, int bytes) {}
+    private record Sent(long first, long last, int bytes, long nanos) {}
 
     private final Engine engine;
     private final Appender appender;
     private final FollowerInfo follower;
     private final long term;
     private final Queue<Sent> unanswered = new ArrayDeque<>();
+    private final FeedPace pace = new FeedPace(System.nanoTime());
     private int unansweredBytes;
     private long next;
     private boolean isProbing;
@@ -92,8 +93,38 @@ final class Feed {
         }
     }
 
+    /** How long the follower is expected to take for an answer. */
+    long answerNanos(long nowNanos) {
+        if (isProbing || !isVoter()) {
+            return Long.MAX_VALUE;
+        }
+        Sent oldest = unanswered.peek();
+        return Math.max(pace.usualNanos(), oldest == null ? 0 : nowNanos - oldest.nanos());
+    }
+
+    /** Notes a new block that no commit needs this follower for. One that is catching up is not slowed down. */
+    void gather(long firstIndex, int bytes) {
+        if (next == firstIndex || isGathering()) {
+            pace.gather(bytes);
+        }
+    }
+
+    private boolean isGathering() {
+        return pace.isGathering(System.nanoTime());
+    }
+
+    /** Sends entries unless they are being gathered; returns false if they are. */
+    boolean sendIfDue() {
+        if (isGathering()) {
+            return false;
+        }
+        sendEntries();
+        return true;
+    }
+
     /** Sends what the window has room for. Never waits for the device. */
     void sendEntries() {
+        pace.endGathering();
         for (Outline log = engine.store.outline(); maySend(log); ) {
             List<Entry> entries = engine.store.recent(next, log.last().index(), REQUEST_BYTES);
             if (entries.isEmpty()) {
@@ -125,7 +156,8 @@ final class Feed {
     }
 
     private void sendNext(Outline log, List<Entry> entries) {
-        Sent sent = new Sent(next, next + entries.size() - 1, send(log.markAt(next - 1), entries));
+        Sent sent = new Sent(next, next + entries.size() - 1, send(log.markAt(next - 1), entries), System.nanoTime());
+        pace.sent(sent.nanos());
         unanswered.add(sent);
         unansweredBytes += sent.bytes();
         next = sent.last() + 1;
@@ -141,6 +173,7 @@ final class Feed {
     /** Tells of the present commit as soon as the follower has its entries. */
     void hurry() {
         awaitedCommit = engine.seat.events.committed();
+        sendEntries();
         tellCommitted(awaitedCommit);
     }
 
@@ -183,7 +216,7 @@ final class Feed {
                 goBack(answer);
             }
         }
-        sendEntries();
+        sendIfDue();
         tellCommitted(awaitedCommit);
     }
 
@@ -194,7 +227,9 @@ final class Feed {
         }
         acknowledged = log.knows(index) ? log.markAt(index) : acknowledged;
         while (!unanswered.isEmpty() && unanswered.element().last() <= index) {
-            unansweredBytes -= unanswered.remove().bytes();
+            Sent sent = unanswered.remove();
+            unansweredBytes -= sent.bytes();
+            pace.answered(System.nanoTime() - sent.nanos());
         }
         stuckTicks = 0;
         next = Math.max(next, index + 1);

@@ -15,8 +15,8 @@ import org.apache.ratis.server.RaftConfiguration;
 final class Leadership {
     private static final int QUORUM_TICKS = 15;
 
-    /** For so long a commit may wait for entries that take the news along. */
-    private static final long TELL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    /** For so long a commit may wait for entries that take the news along, and gathered blocks for a commit. */
+    private static final long TELL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final Engine engine;
     private final Events events;
@@ -61,6 +61,7 @@ final class Leadership {
 
     /** Straight into the log: Ratis's way for clients knows no terms, and keeps a reply for each request. */
     void propose(long term, byte[] block) {
+        long firstIndex = engine.store.outline().last().index() + 1;
         engine.internals.locked(() -> {
             if (events.leads(term) && engine.info().isLeader()) {
                 Blocks.split(term, engine.store.outline().last().index() + 1, block)
@@ -68,10 +69,27 @@ final class Leadership {
                 events.proposed(engine.store.outline().last());
             }
         });
+        long now = System.nanoTime();
         for (Feed feed : feeds) {
-            feed.sendEntries();
+            if (isNeededForCommit(feed, now)) {
+                feed.sendEntries();
+            } else {
+                feed.gather(firstIndex, block.length);
+            }
         }
         engine.syncer.wake();
+        feeds.forEach(Feed::sendIfDue);
+        tellSoon();
+    }
+
+    /** Whether the leader and the quicker followers are no majority. A wrong guess delays a commit until the next {@link #tell}. */
+    private boolean isNeededForCommit(Feed feed, long now) {
+        long own = feed.answerNanos(now);
+        int quicker = 0;
+        for (Feed other : feeds) {
+            quicker += other.answerNanos(now) < own ? 1 : 0;
+        }
+        return 2 * quicker < feeds.size();
     }
 
     void answered(RaftPeerId follower, Appended answer) {
@@ -106,9 +124,14 @@ final class Leadership {
     private void tell(long committed) {
         willTell.set(false);
         long everywhere = committed;
+        boolean hasAdvanced = events.committed() > committed;
         for (Feed feed : feeds) {
-            feed.sendEntries();
-            feed.tellCommitted(committed);
+            if (!hasAdvanced) {
+                feed.sendEntries(); // the log is quiet, or a quick follower has stopped
+            }
+            if (feed.sendIfDue()) {
+                feed.tellCommitted(committed);
+            }
             everywhere = Math.min(everywhere, feed.matched());
         }
         engine.store.release(everywhere);

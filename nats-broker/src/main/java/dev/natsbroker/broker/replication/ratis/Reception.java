@@ -17,11 +17,13 @@ import org.apache.ratis.protocol.RaftPeerId;
 final class Reception implements PeerNetwork.Receiver {
     private final Engine engine;
     private final Seat seat;
+    private final DirectAppends direct;
     private long neededCheckpoint = -1;
 
     Reception(Engine engine) {
         this.engine = engine;
         this.seat = engine.seat;
+        this.direct = new DirectAppends(engine);
     }
 
     @Override
@@ -48,7 +50,7 @@ final class Reception implements PeerNetwork.Receiver {
 
     private void dispatch(Packet.Kind kind, RaftPeerId from, ByteBuffer body) throws IOException {
         switch (kind) {
-            case APPEND -> pass(from, Append.read(body), this::onlyAdds, this::append);
+            case APPEND -> pass(from, Append.read(body), direct::onlyAdds, this::append);
             case APPENDED ->
                 pass(
                         from,
@@ -87,19 +89,18 @@ final class Reception implements PeerNetwork.Receiver {
         };
     }
 
-    /** Then no vote is written, no entry dropped and no election ended. */
-    private boolean onlyAdds(Append request) {
-        return request.term() == engine.info().getCurrentTerm()
-                && engine.info().isFollower()
-                && request.previous().equals(engine.store.outline().last());
-    }
-
     private void append(RaftPeerId leader, Append request) throws IOException {
         if (request.term() >= engine.info().getCurrentTerm()) {
             requireKept(request.acknowledged());
             engine.committedAtLeader = request.committed();
             engine.elections.heardLeader();
         }
+        if (!direct.tryAppend(leader, request)) {
+            appendByRatis(leader, request);
+        }
+    }
+
+    private void appendByRatis(RaftPeerId leader, Append request) {
         long committed = seat.events.committed(); // later it might be that of a later leader's log
         engine.internals
                 .append(request.toProto(engine.wire.address(leader, engine.wire.self())))

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.replication.ForgottenException;
 import dev.natsbroker.broker.replication.LogMark;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +48,25 @@ class RatisConsensusTest {
         group.commit("last");
 
         group.awaitEverywhere("first", large, "", "last");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void shouldBringABusyLogToEverybodyWhicheverFollowerFallsSilent(int size) {
+        found(size);
+        List<String> blocks = new ArrayList<>(List.of("first"));
+
+        for (TestMember silent : group.members.subList(1, size)) {
+            group.network.isolate(silent.name);
+            for (int i = 0; i < 20; i++) {
+                String block = "block" + blocks.size();
+                group.commit(block);
+                blocks.add(block);
+            }
+        }
+        group.network.heal();
+
+        group.awaitEverywhere(blocks.toArray(String[]::new));
     }
 
     @Test
