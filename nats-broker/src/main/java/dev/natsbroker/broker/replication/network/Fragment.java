@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
  * @param offset where in it this piece begins
  */
 record Fragment(String from, long channel, int number, int total, int offset) {
-    private static final byte VERSION = 1;
+    private static final byte VERSION = 2;
     private static final int FIXED_BYTES = 1 + Character.BYTES + Long.BYTES + 3 * Integer.BYTES;
 
     byte[] toBytes() {

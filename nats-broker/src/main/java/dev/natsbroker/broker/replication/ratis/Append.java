@@ -13,6 +13,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
  * Entries of the leader for a follower; without any, a heartbeat.
  *
  * @param call counts the requests, so that stale answers are known
+ * @param everywhere up to which index all members have the log on disk
  * @param previous the entry before the first one
  * @param acknowledged what the follower has told this leader that it has on disk
  * @param isVoter false while the follower catches up before it is admitted
@@ -20,12 +21,11 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 record Append(
         long term,
         long call,
-        long committed,
-        LogMark previous,
+        long committed, long everywhere, LogMark previous,
         LogMark acknowledged,
         boolean isVoter,
         List<Entry> entries) {
-    private static final int HEAD_BYTES = 7 * Long.BYTES + 1;
+    private static final int HEAD_BYTES = 8 * Long.BYTES + 1;
     private static final int ENTRY_HEAD_BYTES = Long.BYTES + 2 * Integer.BYTES;
 
     int length() {
@@ -37,7 +37,7 @@ record Append(
     }
 
     void write(ByteBuffer bytes) {
-        bytes.putLong(term).putLong(call).putLong(committed);
+        bytes.putLong(term).putLong(call).putLong(committed).putLong(everywhere);
         bytes.putLong(previous.term()).putLong(previous.index());
         bytes.putLong(acknowledged.term()).putLong(acknowledged.index()).put((byte) (isVoter ? 1 : 0));
         for (Entry entry : entries) {
@@ -47,7 +47,7 @@ record Append(
     }
 
     static Append read(ByteBuffer bytes) {
-        Append append = new Append(
+        Append append = new Append( bytes.getLong(),
                 bytes.getLong(),
                 bytes.getLong(),
                 bytes.getLong(),

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
  * get the blocks of a busy log several at a time, which saves requests and syncs. Owned by the worker.
  */
 final class FeedPace {
-    static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    static final int GATHER_BYTES = 512 << 10;
+    static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+    static final int GATHER_BYTES = 1536 << 10;
 
     /** Well below the lag at which a replica is no longer shown as current. */
     static final int GATHER_BLOCKS = 16;

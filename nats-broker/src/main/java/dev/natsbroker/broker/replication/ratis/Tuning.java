@@ -7,7 +7,7 @@ import java.time.Duration;
  *
  * @param tick the unit of all time-outs: a heartbeat after 2, an election after 9 to 12, the end of a leader without quorum after 15
  * @param segmentBytes after how many bytes a log begins its next file
- * @param tailBytes how much log is kept behind a checkpoint, so that a replica that was away for a moment needs no copy
+ * @param tailBytes how much log is kept before a checkpoint for a replica that lacks it, so that a short absence needs no copy
  */
 public record Tuning(Duration tick, int segmentBytes, long tailBytes) {
 
