@@ -7,6 +7,7 @@ import dev.natsbroker.broker.protocol.Arguments;
 import dev.natsbroker.broker.protocol.ControlLines;
 import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.subject.Subjects;
+import dev.natsbroker.broker.subject.SystemQueue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -40,8 +41,6 @@ final class ClientSubscriptions {
 
     /** Sizes and counts of the protocol have no more digits. */
     private static final int MAX_DIGITS = 9;
-    /** A queue group that only the server itself may use. */
-    private static final byte[] SYSTEM_QUEUE = "_sys_".getBytes(StandardCharsets.US_ASCII);
 
     private final ClientConnection connection;
     private final Login login;
@@ -85,7 +84,7 @@ final class ClientSubscriptions {
 
     private boolean isAllowed(byte[] subject, byte @Nullable [] queue) {
         Permissions permissions = login.permissions();
-        return !Arrays.equals(queue, SYSTEM_QUEUE) && (permissions == null || permissions.maySubscribe(subject, queue));
+        return !SystemQueue.isNamedBy(queue) && (permissions == null || permissions.maySubscribe(subject, queue));
     }
 
     private void denySubscription(byte[] subject, byte @Nullable [] queue, byte[] sid) {

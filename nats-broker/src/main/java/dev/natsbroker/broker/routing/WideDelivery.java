@@ -10,10 +10,9 @@ import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.Matches;
+import dev.natsbroker.broker.subject.SystemQueue;
 import dev.natsbroker.broker.trace.Trace;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +29,6 @@ final class WideDelivery {
     private static final int OTHER_CLUSTER = 4;
     /** Farther than any member that may be chosen: of more other clusters, the last ones count as equally far. */
     private static final int OUT_OF_REACH = OTHER_CLUSTER + 8;
-    /** The queue group of the streams that answer direct gets. */
-    private static final byte[] SYSTEM_QUEUE = "_sys_".getBytes(StandardCharsets.US_ASCII);
 
     /** A server that gets the message, and what it has to do with it. */
     private static final class Departure {
@@ -133,8 +130,7 @@ final class WideDelivery {
             }
             return;
         }
-        boolean isServed =
-                Arrays.equals(matches.queue(group), SYSTEM_QUEUE) && offerHere(message, matches, group, source);
+        boolean isServed = SystemQueue.isNamedBy(matches.queue(group)) && offerHere(message, matches, group, source);
         for (int distance = 0; distance < OUT_OF_REACH && !isServed; distance++) {
             int weight = weightAt(distance, matches, group, source);
             isServed = weight > 0 && offerAt(distance, weight, message, matches, group, source);

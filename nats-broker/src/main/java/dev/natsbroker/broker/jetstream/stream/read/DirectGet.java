@@ -11,6 +11,7 @@ import dev.natsbroker.broker.json.GoJsonReader;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.subject.Subjects;
+import dev.natsbroker.broker.subject.SystemQueue;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DirectGet {
     /** All servers that can answer a direct get are one queue group. */
-    public static final String QUEUE = "_sys_";
+    public static final String QUEUE = SystemQueue.NAME;
 
     static final byte[] NO_RESPONDERS = DirectReply.statusOf("503");
 
