@@ -2,18 +2,20 @@ package dev.natsbroker.broker.disk;
 
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The file system of the process. */
@@ -118,11 +120,14 @@ final class SystemDisk implements Disk {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
-        try (Stream<Path> names = Files.list(directory)) {
-            return names.sorted().toList();
-        } catch (UncheckedIOException e) {
+        List<Path> paths = new ArrayList<>();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+            entries.forEach(paths::add);
+        } catch (DirectoryIteratorException e) {
             throw e.getCause();
         }
+        Collections.sort(paths);
+        return paths;
     }
 
     @Override

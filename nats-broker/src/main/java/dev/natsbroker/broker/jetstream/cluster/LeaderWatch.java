@@ -60,7 +60,9 @@ final class LeaderWatch {
         reviewsWithoutLeader++;
         noteLeader();
         read(wantedMode());
-        if (cluster.pace().hasPassed(REPORT_INTERVAL, reportedAt)
+        if (isLoading()) {
+            reportedAt = cluster.pace().nanoTime();
+        } else if (cluster.pace().hasPassed(REPORT_INTERVAL, reportedAt)
                 && cluster.catalog().isUsed(seat.group())) {
             reportedAt = cluster.pace().nanoTime();
             cluster.log()
@@ -69,6 +71,12 @@ final class LeaderWatch {
                             + new TreeSet<>(seat.group().servers()) + " has to run and be connected");
             streams.copies().forEach(this::tellQuorumLost);
         }
+    }
+
+    /** Servers that start together elect a leader only when they have loaded their streams: no quorum is lost then. */
+    private boolean isLoading() {
+        ReplicaStatus status = seat.status();
+        return !status.isLoaded() && status.trouble() == null;
     }
 
     private FollowerReads.Mode wantedMode() {

@@ -36,6 +36,9 @@ final class GroupStores implements BlockLog.Listener {
 
     private static final byte[] NOTHING = {};
 
+    /** A start deletes and creates again each store that its checkpoint lacks, which takes far longer than its few bytes of log suggest. */
+    private static final int NEW_STORES_MAX = 100;
+
     private final ReplicaContext context;
     private final Lane lane;
     private final Replica replica;
@@ -48,6 +51,7 @@ final class GroupStores implements BlockLog.Listener {
 
     private final Set<CompletableFuture<?>> creating = new HashSet<>();
     private long fence;
+    private int newStores;
     /** A checkpoint that was cut short has left stores that hold the log up to here. */
     private long highestStored;
 
@@ -95,6 +99,13 @@ final class GroupStores implements BlockLog.Listener {
         return copy;
     }
 
+    private StreamCopy addNew(StoreFolders.Opened opened) {
+        if (++newStores >= NEW_STORES_MAX) {
+            replica.requestCheckpoint();
+        }
+        return add(opened);
+    }
+
     BlockLog log() {
         return log;
     }
@@ -127,7 +138,7 @@ final class GroupStores implements BlockLog.Listener {
         }
         CompletableFuture<Void> ready = created.isEmpty()
                 ? CompletableFuture.completedFuture(null)
-                : context.read(lane, () -> folders.create(created)).thenAccept(made -> made.forEach(this::add));
+                : context.read(lane, () -> folders.create(created)).thenAccept(made -> made.forEach(this::addNew));
         return ready.thenRun(() -> blocks.forEach(bytes -> apply(new Block(bytes))));
     }
 
@@ -173,7 +184,7 @@ final class GroupStores implements BlockLog.Listener {
         CompletableFuture<StreamCopy> made = context.read(lane, () -> folders.create(Map.of(number, meta)))
                 .thenApply(opened -> {
                     log.append(number, Block.CREATE, meta, 0, meta.length);
-                    return add(opened.get(0));
+                    return addNew(opened.get(0));
                 });
         creating.add(made);
         return made.whenComplete((copy, failure) -> {
@@ -233,6 +244,7 @@ final class GroupStores implements BlockLog.Listener {
         }
         List<FileStreamStore> stores =
                 members.values().stream().map(Member::store).toList();
+        newStores = 0;
         stores.forEach(FileStreamStore::logAll);
         log.propose();
         List<JournaledAsset.CheckpointWork> works = stores.stream()

@@ -21,7 +21,9 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 record Append(
         long term,
         long call,
-        long committed, long everywhere, LogMark previous,
+        long committed,
+        long everywhere,
+        LogMark previous,
         LogMark acknowledged,
         boolean isVoter,
         List<Entry> entries) {
@@ -47,7 +49,8 @@ record Append(
     }
 
     static Append read(ByteBuffer bytes) {
-        Append append = new Append( bytes.getLong(),
+        Append append = new Append(
+                bytes.getLong(),
                 bytes.getLong(),
                 bytes.getLong(),
                 bytes.getLong(),

@@ -189,8 +189,15 @@ final class Feed {
 
     private int send(LogMark previous, List<Entry> entries) {
         long committed = engine.seat.events.committed();
-        Append request =
-                new Append(term, engine.leadership.nextCall(), committed, engine.everywhere, previous, acknowledged, isVoter(), entries);
+        Append request = new Append(
+                term,
+                engine.leadership.nextCall(),
+                committed,
+                engine.everywhere,
+                previous,
+                acknowledged,
+                isVoter(),
+                entries);
         int bytes = request.length();
         engine.wire.send(Packet.Kind.APPEND, id(), bytes, request::write);
         // A follower takes a commit only as far as it has the entries on disk.

@@ -134,7 +134,8 @@ final class Leadership {
             }
             everywhere = Math.min(everywhere, feed.matched());
         }
-        engine.store.release(everywhere); engine.everywhere = everywhere;
+        engine.store.release(everywhere);
+        engine.everywhere = everywhere;
         if (events.committed() > committed && !feeds.isEmpty()) {
             tellSoon();
         }

@@ -92,7 +92,8 @@ final class Reception implements PeerNetwork.Receiver {
     private void append(RaftPeerId leader, Append request) throws IOException {
         if (request.term() >= engine.info().getCurrentTerm()) {
             requireKept(request.acknowledged());
-            engine.committedAtLeader = request.committed(); engine.everywhere = request.everywhere();
+            engine.committedAtLeader = request.committed();
+            engine.everywhere = request.everywhere();
             engine.elections.heardLeader();
         }
         if (!direct.tryAppend(leader, request)) {

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.jetstream.store.file.StreamFiles.SegmentName;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -13,23 +14,25 @@ final class Leftovers {
     private final StreamCore core;
     private final Disk disk;
     private final SegmentRest rest;
+    private final List<Path> messageFiles;
 
-    Leftovers(StreamCore core, SegmentRest rest) {
+    Leftovers(StreamCore core, SegmentRest rest) throws IOException {
         this.core = core;
         this.disk = core.context.disk();
         this.rest = rest;
+        this.messageFiles = disk.list(core.files.messages());
     }
 
     /** Removes what was not written to its end. */
     void removeUnfinished() throws IOException {
-        removeUnfinished(core.files.directory());
-        removeUnfinished(core.files.messages());
-        removeUnfinished(core.files.consumers());
-        rest.removeIfNeedless();
+        removeUnfinished(disk.list(core.files.directory()));
+        removeUnfinished(messageFiles);
+        removeUnfinished(disk.list(core.files.consumers()));
+        rest.removeIfNeedless(messageFiles);
     }
 
-    private void removeUnfinished(Path directory) throws IOException {
-        for (Path path : disk.list(directory)) {
+    private void removeUnfinished(List<Path> files) throws IOException {
+        for (Path path : files) {
             if (FileFrame.isTemporary(path)) {
                 disk.delete(path);
             }
@@ -40,7 +43,7 @@ final class Leftovers {
     void removeUnnamed(CheckpointFile checkpoint) throws IOException {
         Map<Long, Integer> named = new TreeMap<>();
         checkpoint.segments().forEach(segment -> named.put(segment.first(), segment.generation()));
-        for (Path path : disk.list(core.files.messages())) {
+        for (Path path : messageFiles) {
             SegmentName segment = StreamFiles.segmentName(path);
             SegmentName index = StreamFiles.indexName(path);
             if (index != null && !Integer.valueOf(index.generation()).equals(named.get(index.first()))) {

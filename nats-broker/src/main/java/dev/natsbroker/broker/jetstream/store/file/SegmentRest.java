@@ -25,9 +25,9 @@ final class SegmentRest {
     }
 
     /** Removes what a recovery has left that was cut short, unless the journal is still damaged. */
-    void removeIfNeedless() throws IOException {
-        if (!wanted) {
-            for (Path path : files()) {
+    void removeIfNeedless(List<Path> messageFiles) throws IOException {
+        for (Path path : messageFiles) {
+            if (!wanted && StreamFiles.isRest(path)) {
                 disk.delete(path);
             }
         }

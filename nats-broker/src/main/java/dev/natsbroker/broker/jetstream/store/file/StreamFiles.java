@@ -4,7 +4,6 @@ import dev.natsbroker.broker.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +37,7 @@ record StreamFiles(Path directory) {
     private static final String STATE = ".state";
     private static final String COPY = ".copy";
     private static final String REST = ".rest";
+    private static final int SEQUENCE_DIGITS = 20;
 
     /** The first sequence and the generation that a segment's name tells. */
     record SegmentName(long first, int generation) {}
@@ -131,7 +131,8 @@ record StreamFiles(Path directory) {
     }
 
     private static String base(long first, int generation) {
-        String base = String.format(Locale.ROOT, "%020d", first);
+        String digits = Long.toString(first);
+        String base = "0".repeat(SEQUENCE_DIGITS - digits.length()) + digits;
         return generation == 0 ? base : base + "." + generation;
     }
 
