@@ -10,6 +10,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Accounts that operators send to a running server, as {@code nsc push} does, and take away. */
@@ -27,10 +29,14 @@ class AccountResolverTest {
 
     @BeforeEach
     void start() {
+        startWith("allow_delete: true");
+    }
+
+    private void startWith(String resolverOptions) {
         server = TestServer.start(
                 "operator: " + Tokens.operator(OPERATOR, ""),
                 "system_account: " + SYSTEM.publicKey(),
-                "resolver { type: full, dir: \"" + folder + "\", allow_delete: true }",
+                "resolver { type: full, dir: \"" + folder + "\", " + resolverOptions + " }",
                 "resolver_preload { " + SYSTEM.publicKey() + ": " + Tokens.account(OPERATOR, SYSTEM, "", "") + " }");
         operator = new JetStreamWire(server, login(SYSTEM), "\"headers\":true", "\"no_responders\":true");
     }
@@ -55,6 +61,11 @@ class AccountResolverTest {
 
     private JsonNode ask(String name, String body) {
         return operator.ask("$SYS.REQ." + name, body).json();
+    }
+
+    private JsonNode delete(NKey account) {
+        String accounts = "'accounts':['" + account.publicKey() + "']";
+        return ask("CLAIMS.DELETE", Tokens.sign(OPERATOR, OPERATOR.publicKey(), "generic", "", accounts));
     }
 
     @Test
@@ -92,16 +103,72 @@ class AccountResolverTest {
     void shouldDeleteAnAccountForAnOperator() {
         // given
         ask("CLAIMS.UPDATE", Tokens.account(OPERATOR, A, "", ""));
-        String request =
-                Tokens.sign(OPERATOR, OPERATOR.publicKey(), "generic", "", "'accounts':['" + A.publicKey() + "']");
 
         // when
-        JsonNode answer = ask("CLAIMS.DELETE", request);
+        JsonNode answer = delete(A);
 
         // then
         assertThat(answer.path("data")).hasToString("{\"code\":200,\"message\":\"deleted 1 accounts\"}");
         assertThat(canLogIn(A)).isFalse();
         assertThat(folder.resolve(A.publicKey() + ".jwt.deleted")).exists();
+    }
+
+    @Test
+    void shouldLeaveNoFileAfterAHardDelete() {
+        // given
+        stop();
+        startWith("allow_delete: true, hard_delete: true");
+        ask("CLAIMS.UPDATE", Tokens.account(OPERATOR, A, "", ""));
+        assertThat(folder.resolve(A.publicKey() + ".jwt")).exists();
+
+        // when
+        JsonNode answer = delete(A);
+
+        // then
+        assertThat(answer.at("/data/code").asInt()).isEqualTo(200);
+        assertThat(canLogIn(A)).isFalse();
+        assertThat(folder.resolve(A.publicKey() + ".jwt")).doesNotExist();
+        assertThat(folder.resolve(A.publicKey() + ".jwt.deleted")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'exports':{'subject':'x','type':'stream'}",
+                "'limits':[{'conn':1}]",
+                "'revocations':[{'*':1}]"
+            })
+    void shouldRefuseWronglyNestedClaims(String claims) {
+        JsonNode answer = ask("CLAIMS.UPDATE", Tokens.account(OPERATOR, A, "", claims));
+
+        assertThat(answer.at("/error/code").asInt(0)).as("%s", answer).isEqualTo(500);
+        expectThatOnlyTheNextTokenIsKept();
+    }
+
+    @Test
+    void shouldRefuseClaimsThatAreNestedTooDeeply() {
+        String claims = "'more':" + "[".repeat(300_000) + "]".repeat(300_000);
+
+        JsonNode answer = ask("CLAIMS.UPDATE", Tokens.account(OPERATOR, A, "", claims));
+
+        assertThat(answer.at("/error/code").asInt(0)).isEqualTo(500);
+        expectThatOnlyTheNextTokenIsKept();
+    }
+
+    @Test
+    void shouldRefuseAHugeTokenWithAWrongSignature() {
+        String token = Tokens.account(OPERATOR, A, "", "") + "A".repeat(1_000_000);
+
+        JsonNode answer = ask("CLAIMS.UPDATE", token);
+
+        assertThat(answer.at("/error/code").asInt(0)).as("%s", answer).isEqualTo(500);
+        expectThatOnlyTheNextTokenIsKept();
+    }
+
+    private void expectThatOnlyTheNextTokenIsKept() {
+        assertThat(folder.resolve(A.publicKey() + ".jwt")).doesNotExist();
+        ask("CLAIMS.UPDATE", Tokens.account(OPERATOR, A, "", ""));
+        assertThat(canLogIn(A)).isTrue();
     }
 
     @Test

@@ -2,9 +2,12 @@ package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
-/** Consumers that an account shares with another one. */
+/** Consumers, or its whole API, that an account shares with another one. */
 class JetStreamImportsTest extends JetStreamConformance {
     @Override
     String[] conf() {
@@ -15,6 +18,16 @@ class JetStreamImportsTest extends JetStreamConformance {
             "    users: [ { user: own, password: p } ]",
             "    exports: [ { service: \"$JS.API.CONSUMER.MSG.NEXT.C76.C\", response_type: stream },",
             "      { service: \"$JS.ACK.C76.C.>\" }, { stream: \"deliver.C76\" }, { service: \"$JS.FC.C76.>\" } ]",
+            "  }",
+            "  MANAGED {",
+            "    jetstream: enabled",
+            "    users: [ { user: managed, password: p } ]",
+            "    exports: [ { service: \"$JS.API.>\", response_type: stream } ]",
+            "  }",
+            "  ADMIN {",
+            "    jetstream: enabled",
+            "    users: [ { user: admin, password: p } ]",
+            "    imports: [ { service: { account: MANAGED, subject: \"$JS.API.>\" }, to: \"managed.API.>\" } ]",
             "  }",
             "  GUEST {",
             "    users: [ { user: guest, password: p } ]",
@@ -35,8 +48,12 @@ class JetStreamImportsTest extends JetStreamConformance {
     }
 
     private JetStreamWire guest() {
+        return login("guest");
+    }
+
+    private JetStreamWire login(String user) {
         return new JetStreamWire(
-                server, "\"user\":\"guest\"", "\"pass\":\"p\"", "\"headers\":true", "\"no_responders\":true");
+                server, "\"user\":\"" + user + "\"", "\"pass\":\"p\"", "\"headers\":true", "\"no_responders\":true");
     }
 
     @Test
@@ -76,6 +93,7 @@ class JetStreamImportsTest extends JetStreamConformance {
             int gone = guest.request("next", request);
             Await.until("it waits", () -> waiting() == 1);
             guest.unlisten(gone);
+            guest.expectNothing(gone); // the server has read UNSUB now
 
             // when
             js.publish("C76.a", "x");
@@ -115,6 +133,54 @@ class JetStreamImportsTest extends JetStreamConformance {
             assertThat(waiting()).isZero();
             js.expectNothing(responses);
             js.unlisten(responses);
+        }
+    }
+
+    @Test
+    void shouldPushMoreOnceAnotherAccountHasAnsweredFlowControl() {
+        // given: more than the window of 2 MiB
+        js.api("STREAM.DELETE.C76", "");
+        js.stream("C76", "");
+        for (int i = 0; i < 5; i++) {
+            js.publish("C76.a", "x".repeat(600_000));
+        }
+        try (JetStreamWire guest = guest()) {
+            int delivered = guest.listen("deliver.C76");
+            guest.expectNothing(delivered); // the server knows the subscription now
+            js.consumer(
+                    "C76", "C", "'deliver_subject':'deliver.C76','flow_control':true,'idle_heartbeat':60000000000");
+            List<JetStreamWire.Message> controls = Stream.generate(() -> guest.next(delivered))
+                    .limit(5) // four messages and the request among them
+                    .filter(message -> message.status().equals("100 FlowControl Request"))
+                    .toList();
+            assertThat(controls).hasSize(1);
+            assertThat(controls.get(0).reply()).startsWith("$JS.FC.C76.C.");
+            assertThat(js.info("C76", "C").path("num_pending").asInt()).isOne();
+            guest.expectNothing(delivered);
+
+            // when
+            guest.post(controls.get(0).reply(), "");
+
+            // then
+            assertThat(guest.next(delivered).reply()).startsWith("$JS.ACK.C76.C.1.5.5.");
+        }
+    }
+
+    @Test
+    void shouldManageTheStreamsOfAnotherAccountUnderAPrefix() {
+        try (JetStreamWire admin = login("admin");
+                JetStreamWire managed = login("managed")) {
+            // when
+            JsonNode created = admin.ask("managed.API.STREAM.CREATE.S", "{'name':'S','storage':'memory'}")
+                    .json();
+            managed.publish("S", "x");
+            JsonNode info = admin.ask("managed.API.STREAM.INFO.S", "").json();
+
+            // then
+            assertThat(created.at("/config/name").asString()).isEqualTo("S");
+            assertThat(info.at("/state/messages").asInt()).isOne();
+            assertThat(managed.state("S")).isEqualTo(info.path("state"));
+            assertThat(admin.api("STREAM.INFO.S", "")).contains("stream not found");
         }
     }
 

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Accounts and users that come with signed tokens, as clients of nats-server 2.15.1 see them. */
 class OperatorModeTest {
@@ -27,6 +28,7 @@ class OperatorModeTest {
     private final TestServer server = TestServer.start(
             "operator: " + Tokens.operator(OPERATOR, "'signing_keys':['" + OPERATOR_SIGNING.publicKey() + "']"),
             "system_account: " + SYSTEM.publicKey(),
+            "max_control_line: 32KB",
             "resolver: MEMORY",
             "resolver_preload {",
             SYSTEM.publicKey() + ": " + Tokens.account(OPERATOR, SYSTEM, "", ""),
@@ -142,6 +144,34 @@ class OperatorModeTest {
             RawClient client = connect(forged, USER);
             assertThat(isIn(client)).as(forged).isFalse();
             client.close();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"'pub':[{'deny':['x']}]", "'pub':{'deny':[['x']]}", "'sub':{'deny':{'x':1}}"})
+    void shouldTurnAwayWronglyNestedClaims(String claims) {
+        expectRefusalOfThisUserAlone(claims, "Authorization Violation");
+    }
+
+    @Test
+    void shouldTurnAwayClaimsThatAreNestedTooDeeply() {
+        expectRefusalOfThisUserAlone("'more':" + "[".repeat(10_001) + "]".repeat(10_001), "Authorization Violation");
+    }
+
+    @Test
+    void shouldTurnAwayATokenThatIsLongerThanAControlLine() {
+        expectRefusalOfThisUserAlone("'tags':['" + "x".repeat(24 * 1024) + "']", "maximum control line exceeded");
+    }
+
+    private void expectRefusalOfThisUserAlone(String claims, String error) {
+        try (RawClient client = RawClient.open(server.port())) {
+            client.sendConnect("\"jwt\":\"" + Tokens.user(A, USER, "", "'bearer_token':true," + claims) + "\"");
+            assertThat(client.readLine()).isEqualTo("-ERR '" + error + "'");
+            client.expectClosed();
+        }
+        try (RawClient other = connect(Tokens.user(A, USER, "", ""), USER)) {
+            assertThat(isIn(other)).isTrue();
         }
     }
 

@@ -6,6 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Streams and services that accounts share, as clients of nats-server 2.15.1 see them. */
 class SharingTest {
@@ -16,13 +18,15 @@ class SharingTest {
             "  A {",
             "    users: [ { user: a, password: a } ]",
             "    exports: [ { stream: \"pub.>\" }, { stream: priv, accounts: [ B ] }, { service: \"req.*\" },",
-            "      { service: many, response_type: stream }, { service: open } ]",
+            "      { service: many, response_type: stream }, { service: parts, response_type: chunked },",
+            "      { service: open } ]",
             "  }",
             "  B {",
             "    users: [ { user: b, password: b } ]",
             "    imports: [ { stream: { account: A, subject: \"pub.>\" }, prefix: fromA },",
             "      { stream: { account: A, subject: priv }, to: own },",
             "      { service: { account: A, subject: \"req.*\" }, to: \"ask.*\" },",
+            "      { service: { account: A, subject: parts } },",
             "      { service: { account: A, subject: many } }, { service: { account: A, subject: open }, share: true } ]",
             "    exports: [ { service: \"ask.*\" }, { stream: \"fromA.pub.>\" } ]",
             "  }",
@@ -169,11 +173,12 @@ class SharingTest {
         a.expect("\r\nhi\r\n").expectSilenceUntilPong();
     }
 
-    @Test
-    void shouldGetAllResponsesUpToAnEmptyOne() {
+    @ParameterizedTest
+    @ValueSource(strings = {"many", "parts"})
+    void shouldGetAllResponsesUpToAnEmptyOne(String service) {
         // given
-        a.send("SUB many 6\r\n").expectSilenceUntilPong();
-        b.send("SUB in 5\r\nPUB many in 0\r\n\r\n").expectSilenceUntilPong();
+        a.send("SUB " + service + " 6\r\n").expectSilenceUntilPong();
+        b.send("SUB in 5\r\nPUB " + service + " in 0\r\n\r\n").expectSilenceUntilPong();
         Matcher request = request(a);
         skipBody(a, request);
 
