@@ -219,7 +219,7 @@ public final class LeafNodes {
             socket.acceptWithInfo(connection, tls);
         } else {
             owner.run(() -> remote.connected(true));
-            socket.acceptWithInfo(connection, null); // TLS begins when the other server has said who it is
+            socket.acceptWithInfo(connection, null); // the session begins TLS, before or after INFO
         }
     }
 

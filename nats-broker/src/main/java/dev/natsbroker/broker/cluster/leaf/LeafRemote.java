@@ -6,8 +6,10 @@ import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.cluster.Dialer;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerSocket;
+import dev.natsbroker.broker.config.HandshakeFirst;
 import dev.natsbroker.broker.config.LeafRemoteOptions;
 import dev.natsbroker.broker.config.ServerUrl;
+import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.transport.TlsDialer;
 import java.net.URI;
 import java.util.ArrayList;
@@ -96,6 +98,15 @@ final class LeafRemote implements Dialer.Target {
 
     boolean wantsTls() {
         return options.tls() != null || "tls".equals(current.scheme()) || "wss".equals(current.scheme());
+    }
+
+    /** Whether the TLS handshake comes before the other server has said who it is. Only a listener has a fallback. */
+    boolean beginsWithTls() {
+        if (current.isWebSocket()) {
+            return wantsTls();
+        }
+        TlsOptions wanted = options.tls();
+        return wanted != null && wanted.handshakeFirst().mode() != HandshakeFirst.Mode.OFF;
     }
 
     /** Where to ask for a WebSocket; null without. */

@@ -39,12 +39,9 @@ final class SolicitedLeafNode extends LeafNode {
     @Override
     public void opened() {
         URI webSocket = remote.webSocket();
-        if (webSocket == null) {
-            return; // the other server says who it is first
-        }
-        if (remote.wantsTls()) {
+        if (remote.beginsWithTls()) {
             remote.startTls(connection());
-        } else {
+        } else if (webSocket != null) {
             connection().startWebSocket(webSocket);
         }
     }
