@@ -91,6 +91,19 @@ final class GatewayPeer implements AutoCloseable {
         return this;
     }
 
+    /** Waits until the server begins to measure the round trip to here; {@link #pong} ends it. */
+    void awaitPing() {
+        String line = in.readLine();
+        while (!line.equals("PING")) {
+            line = in.readLine();
+        }
+    }
+
+    /** Answers, and waits until the server has dealt with it. */
+    void pong() {
+        want("PONG\r\n");
+    }
+
     /** What the server wants, until it has dealt with everything. */
     List<String> wanted() {
         return linesUntilPong(out);

@@ -1,7 +1,9 @@
 package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -101,6 +103,33 @@ class GatewayTest {
             client.send("PUB q 1\r\nx\r\n").expect("MSG q 1 1\r\nx\r\n");
 
             assertThat(peer.messages()).containsExactly("RMSG AC q 1", "x");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GB, GC", "GC, GB"})
+    void shouldServeQueueGroupsInTheNearestClusterWithAMember(String nearName, String farName) {
+        assumeTrue(server.hasManualClock());
+        try (GatewayPeer far = GatewayPeer.join(server, farName);
+                GatewayPeer near = GatewayPeer.join(server, nearName)) {
+            far.want("RS+ AC q g 1\r\n");
+            near.want("RS+ AC q g 1\r\n");
+            server.advance(Duration.ofMillis(1200)); // the next PING is due
+            far.awaitPing();
+            near.awaitPing();
+            server.advance(Duration.ofMillis(10));
+            near.pong();
+            server.advance(Duration.ofMillis(90));
+            far.pong();
+
+            client.send("PUB q 1\r\nx\r\n".repeat(20)).expectSilenceUntilPong();
+            assertThat(near.messages()).filteredOn("RMSG AC q | g 1"::equals).hasSize(20);
+            assertThat(far.messages()).isEmpty();
+
+            near.want("RS- AC q g\r\n");
+            client.send("PUB q 1\r\ny\r\n").expectSilenceUntilPong();
+            assertThat(far.messages()).containsExactly("RMSG AC q | g 1", "y");
+            assertThat(near.messages()).isEmpty();
         }
     }
 
