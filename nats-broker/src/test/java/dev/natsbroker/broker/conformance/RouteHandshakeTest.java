@@ -1,5 +1,8 @@
 package dev.natsbroker.broker.conformance;
 
+import java.util.List;
+import org.junit.jupiter.api.Assumptions;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AutoClose;
@@ -121,4 +124,17 @@ class RouteHandshakeTest {
             assertThat(told.has("nonce")).isFalse();
         }
     }
+
+/** A nats-server that hears only of one of them opens no other connection. */
+@Test void shouldTellOfThePoolAndOfPinnedAccountsWhicheverConnectsFirst() {
+Assumptions.assumeFalse(TestServer.isReference(), "it tells of each when that connects");
+String pool = ",\"route_pool_size\":3";
+try (RoutePeer first = RoutePeer.join(server, "B", pool); RoutePeer second = RoutePeer.open(server).sendConnect("C", "")) {
+List<String> told = new ArrayList<>();
+
+second.sendInfo("C", pool + ",\"route_account\":\"$SYS\"");
+
+Await.until("the gossip", () -> told.addAll(first.linesUntilPong()) && told.size() >= 2);
+assertThat(told).extracting(line -> RawClient.parseInfo(line.strip() + " ").path("route_account").asString("")).containsExactly("", "$SYS");
+} }
 }

@@ -88,7 +88,8 @@ final class ClusterPeer {
         return isPooled ? Math.max(settings.poolSize(), info.number("route_pool_size")) : 1;
     }
 
-    private List<RouteSlot> slots() {
+    /** All connections that there should be. */
+List<RouteSlot> slots() {
         List<RouteSlot> slots = new ArrayList<>();
         for (int i = 0; i < poolSize(); i++) {
             slots.add(new RouteSlot(i, null));

@@ -37,7 +37,7 @@ final class Gossip {
             if (!other.id().equals(said.serverId())) {
                 other.routes().stream()
                         .findFirst()
-                        .ifPresent(way -> way.tell(told.with("gossip_mode", modeFor(route, way))));
+                        .ifPresent(way -> tell(other, way, told.with("gossip_mode", modeFor(route, way))));
             }
         }
     }
@@ -50,13 +50,22 @@ final class Gossip {
         for (ClusterPeer other : all) {
             if (other != peer && other.isConnected() && !other.isLeaving()) {
                 PeerInfo told = about(other.routes().get(0), other.info()).with("gossip_mode", DISABLED);
-                peer.routes().stream().findFirst().ifPresent(way -> way.tell(told));
+                peer.routes().stream().findFirst().ifPresent(way -> tell(peer, way, told));
             }
         }
     }
 
-    private static PeerInfo about(Route route, PeerInfo said) {
-        return said.with("nonce", "").with("ip", addressOf(route, said));
+    /** A nats-server opens only what it hears of: the pool, or the connection of one pinned account. Ours opens them all. */
+private static void tell(ClusterPeer peer, Route way, PeerInfo told) {
+way.tell(told);
+if (RouteChecks.isOfOtherKind(peer.info()) && told.number("route_pool_size") > 0) {
+peer.slots().stream().filter(slot -> slot.account() != null).forEach(slot -> way.tell(slot.addTo(told)));
+}
+}
+
+/** Without what was meant for the connection that happened to be the first. */
+private static PeerInfo about(Route route, PeerInfo said) {
+        return said.with("nonce", "").with("route_account", "").with("route_pool_idx", 0).with("ip", addressOf(route, said));
     }
 
     private static int modeFor(Route route, Route way) {
