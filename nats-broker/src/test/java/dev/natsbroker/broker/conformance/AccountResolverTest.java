@@ -35,6 +35,7 @@ class AccountResolverTest {
     private void startWith(String resolverOptions) {
         server = TestServer.start(
                 "operator: " + Tokens.operator(OPERATOR, ""),
+                "max_payload: 2MB",
                 "system_account: " + SYSTEM.publicKey(),
                 "resolver { type: full, dir: \"" + folder + "\", " + resolverOptions + " }",
                 "resolver_preload { " + SYSTEM.publicKey() + ": " + Tokens.account(OPERATOR, SYSTEM, "", "") + " }");
@@ -135,8 +136,9 @@ class AccountResolverTest {
     @ValueSource(
             strings = {
                 "'exports':{'subject':'x','type':'stream'}",
+                "'exports':[[{'subject':'x','type':'stream'}]]",
                 "'limits':[{'conn':1}]",
-                "'revocations':[{'*':1}]"
+                "'revocations':{'*':{'at':1}}", "'revocations':[{'*':1}]", "'limits':{'conn':[1]}", "'exports':[{'subject':'x','type':'stream','token_req':{}}]"
             })
     void shouldRefuseWronglyNestedClaims(String claims) {
         JsonNode answer = ask("CLAIMS.UPDATE", Tokens.account(OPERATOR, A, "", claims));
@@ -156,8 +158,8 @@ class AccountResolverTest {
     }
 
     @Test
-    void shouldRefuseAHugeTokenWithAWrongSignature() {
-        String token = Tokens.account(OPERATOR, A, "", "") + "A".repeat(1_000_000);
+    void shouldRefuseAHugeToken() {
+        String token = Tokens.account(OPERATOR, A, "", "'tags':['" + "x".repeat(1 << 20) + "']");
 
         JsonNode answer = ask("CLAIMS.UPDATE", token);
 
