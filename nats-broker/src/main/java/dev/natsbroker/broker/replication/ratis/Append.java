@@ -13,7 +13,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
  * Entries of the leader for a follower; without any, a heartbeat.
  *
  * @param call counts the requests, so that stale answers are known
- * @param everywhere up to which index all members have the log on disk
+ * @param oldestCheckpoint the index of the oldest checkpoint among the members
  * @param previous the entry before the first one
  * @param acknowledged what the follower has told this leader that it has on disk
  * @param isVoter false while the follower catches up before it is admitted
@@ -22,7 +22,7 @@ record Append(
         long term,
         long call,
         long committed,
-        long everywhere,
+        long oldestCheckpoint,
         LogMark previous,
         LogMark acknowledged,
         boolean isVoter,
@@ -39,7 +39,7 @@ record Append(
     }
 
     void write(ByteBuffer bytes) {
-        bytes.putLong(term).putLong(call).putLong(committed).putLong(everywhere);
+        bytes.putLong(term).putLong(call).putLong(committed).putLong(oldestCheckpoint);
         bytes.putLong(previous.term()).putLong(previous.index());
         bytes.putLong(acknowledged.term()).putLong(acknowledged.index()).put((byte) (isVoter ? 1 : 0));
         for (Entry entry : entries) {

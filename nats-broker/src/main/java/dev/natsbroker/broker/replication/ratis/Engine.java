@@ -52,8 +52,8 @@ final class Engine {
     /** What a leader has said last; a follower that is far behind has much less. */
     volatile long committedAtLeader = LogMark.START.index();
 
-    /** Up to which index all members have the log on disk, as far as this one has heard. */
-    volatile long everywhere = -1;
+    /** The index of the oldest checkpoint among the members, as far as this one has heard. */
+volatile long oldestCheckpoint = -1;
 
     private final Keeper keeper;
     private final AtomicBoolean isRunning = new AtomicBoolean(true);

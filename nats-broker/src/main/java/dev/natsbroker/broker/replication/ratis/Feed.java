@@ -36,7 +36,7 @@ final class Feed {
     private boolean isProbing;
     private long staleCalls;
     private long toldCommitted = -1;
-    private long awaitedCommit = -1;
+    private long awaitedCommit = -1; private long checkpoint = -1;
     private LogMark acknowledged = LogMark.START;
     private int idleTicks;
     private int stuckTicks;
@@ -64,7 +64,10 @@ final class Feed {
         return follower.getMatchIndex();
     }
 
-    int silentTicks() {
+    /** Up to which index the follower needs no log, neither for its own nor for its state. */
+long checkpoint() { return Math.min(checkpoint, matched()); }
+
+int silentTicks() {
         return silentTicks;
     }
 
@@ -193,7 +196,7 @@ final class Feed {
                 term,
                 engine.leadership.nextCall(),
                 committed,
-                engine.everywhere,
+                engine.oldestCheckpoint,
                 previous,
                 acknowledged,
                 isVoter(),
@@ -215,7 +218,7 @@ final class Feed {
             return;
         }
         silentTicks = 0;
-        follower.updateLastRpcResponseTime();
+        checkpoint = answer.checkpoint(); follower.updateLastRpcResponseTime();
         acknowledge(Math.max(answer.committed(), answer.fits() ? answer.index() : -1));
         if (answer.call() > staleCalls) {
             isProbing = false;

@@ -135,7 +135,7 @@ final class Leadership {
             everywhere = Math.min(everywhere, feed.matched());
         }
         engine.store.release(everywhere);
-        engine.everywhere = everywhere;
+        
         if (events.committed() > committed && !feeds.isEmpty()) {
             tellSoon();
         }
@@ -147,6 +147,7 @@ final class Leadership {
         if (engine.info().isLeader()) {
             announce();
             engine.internals.locked(this::checkQuorum);
+engine.oldestCheckpoint = feeds.stream().mapToLong(Feed::checkpoint).reduce(engine.seat.dispensable(), Math::min);
         }
     }
 

@@ -93,7 +93,7 @@ final class Reception implements PeerNetwork.Receiver {
         if (request.term() >= engine.info().getCurrentTerm()) {
             requireKept(request.acknowledged());
             engine.committedAtLeader = request.committed();
-            engine.everywhere = request.everywhere();
+            engine.oldestCheckpoint = request.oldestCheckpoint();
             engine.elections.heardLeader();
         }
         if (!direct.tryAppend(leader, request)) {
