@@ -165,7 +165,10 @@ public final class ClusterMember implements MetaGroup.Listener {
         heartbeat.run();
     }
 
-    /** A heartbeat has entered the roster. */
+    /** This server's own heartbeat has entered the roster: a short term of its own ends a time without a leader, too. */
+void noteLeaders() { groups.noteLeaders(); }
+
+/** The heartbeat of another server has entered the roster. */
     void heard() {
         upkeep.enterServers();
         groups.noteLeaders();

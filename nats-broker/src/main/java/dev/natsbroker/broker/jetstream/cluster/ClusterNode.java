@@ -174,7 +174,7 @@ public final class ClusterNode {
                 member == null ? Map.of() : member.leads(),
                 changedUsage,
                 shownPresence());
-        roster.heard(self, own);
+        roster.heard(self, own); if (member != null) { member.noteLeaders(); }
         parts.network().broadcast(TOPIC, Codec.encode(own));
     }
 

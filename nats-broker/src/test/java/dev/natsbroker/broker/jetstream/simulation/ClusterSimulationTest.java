@@ -1,5 +1,11 @@
 package dev.natsbroker.broker.jetstream.simulation;
 
+import java.io.IOException;
+import dev.natsbroker.broker.jetstream.replica.RecordFile;
+import dev.natsbroker.broker.disk.SimulatedDisk;
+import dev.natsbroker.broker.jetstream.replica.Manifest;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -90,7 +96,10 @@ class ClusterSimulationTest {
         assertThat(new ClusterSimulation(2_033).run()).isPositive();
     }
 
-    @Test
+    /** A replica leads for a moment, between two reviews, and is then cut off from its successor. */
+@Test void shouldNotAnswerAloneRightAfterItsOwnTerm() { assertThat(new ClusterSimulation(761).run()).isPositive(); }
+
+@Test
     void shouldHandOverToAServerWithSpaceAndRefuseMessagesWithoutOne() {
         ClusterSimulation cluster = new ClusterSimulation(1).found();
         String first = cluster.client
@@ -118,4 +127,19 @@ class ClusterSimulationTest {
                         .asInt())
                 .isOne();
     }
+
+/** Or a start would delete and create each of them again. */
+@Test void shouldWriteACheckpointAfterManyNewStreams() throws IOException {
+ClusterSimulation cluster = new ClusterSimulation(761); // three servers, so three groups
+cluster.world.checkpointBytes = List.of(Integer.MAX_VALUE);
+cluster.found();
+
+for (int i = 0; i < 320; i++) { cluster.client.order("STREAM.CREATE.s" + i, "{'name':'s" + i + "','num_replicas':3}"); cluster.world.runFor(Duration.ofMillis(100)); }
+
+assertThat(Duration.ofNanos(cluster.world.nanoTime())).as("before the timer's checkpoint").isLessThan(Duration.ofMinutes(1));
+SimulatedDisk disk = cluster.world.servers.get("S1").disk;
+List<String> stores = new ArrayList<>();
+for (Path manifest : disk.files(file -> file.endsWith("manifest"))) { stores.addAll(new RecordFile<>(disk, manifest, Manifest.class).read().folders()); }
+ assertThat(stores).hasSizeGreaterThanOrEqualTo(100);
+}
 }

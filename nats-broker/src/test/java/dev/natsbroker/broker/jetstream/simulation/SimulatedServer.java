@@ -140,7 +140,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                         this,
                         consensus,
                         world,
-                        world.any(List.of(500, 4_000, 100_000)),
+                        world.any(world.checkpointBytes),
                         () -> surroundings(expected),
                         List::of,
                         unknown -> {},
