@@ -41,7 +41,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
         implements LinkOwner, Inbound.Reader, TlsCandidate, FramePeer {
     private final long id;
     private final String kind;
-    private final PeerHost host;
+    private final PeerHost host; private final InterestBudget interestBudget = new InterestBudget(error -> fail(error, CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED));
     private final PeerLimits limits;
     private final LoopContext loop;
     private final OutboundLink link;
@@ -123,6 +123,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void stayPlain() {
+        loop.timers().cancel(handshakeTimer); // a leaf node that connects comes here before TLS and after it
         handshakeTimer = loop.timers().after(limits.handshakeNanos(), this::handshakeTimeout);
         flush();
     }
@@ -397,7 +398,10 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
 
     // ---- who it is ----
 
-    /** The loop that owns the connection. */
+    /** The memory for the other server's subscriptions. */
+public InterestBudget interestBudget() { return interestBudget; }
+
+/** The loop that owns the connection. */
     public LoopContext loop() {
         return loop;
     }

@@ -24,21 +24,21 @@ public final class RemoteInterest {
 
     private final Interest interest;
     private final LinkSink link;
-    private final LoopContext loop;
+    private final LoopContext loop; private final InterestBudget budget;
     private final Map<InterestKey, Subscription> subscriptions = new ConcurrentHashMap<>();
 
     /** @param link takes the messages for those who listen there */
-    public RemoteInterest(Interest interest, LinkSink link, LoopContext loop) {
+    public RemoteInterest(Interest interest, LinkSink link, PeerConnection connection) {
         this.interest = interest;
         this.link = link;
-        this.loop = loop;
+        this.loop = connection.loop(); this.budget = connection.interestBudget();
     }
 
     /** So many listen there. */
     public void set(PeerInterest said) {
         InterestKey key = new InterestKey(said.subject(), said.queue(), said.origin());
         Subscription present = subscriptions.get(key);
-        if (present == null) {
+        if (present == null) { if (!budget.reserve(key)) { return; }
             Subscription added = new Subscription(link, said.subject(), said.queue(), NO_SID, said.origin());
             added.weight(said.members());
             interest.add(added); // first: what monitoring shows is in force
@@ -50,8 +50,8 @@ public final class RemoteInterest {
 
     /** Nobody listens there any more. */
     public void remove(PeerInterest said) {
-        Subscription gone = subscriptions.remove(new InterestKey(said.subject(), said.queue(), said.origin()));
-        if (gone != null) {
+        InterestKey key = new InterestKey(said.subject(), said.queue(), said.origin());
+Subscription gone = subscriptions.remove(key); if (gone != null) { budget.release(key);
             interest.remove(gone);
         }
     }
@@ -79,17 +79,15 @@ public final class RemoteInterest {
 
     /** Hands everything to {@code successor}: the account here is another one now, and the other server will not say it again. */
     public void moveTo(RemoteInterest successor) {
-        subscriptions
-                .values()
-                .forEach(each -> successor.set(
-                        new PeerInterest(each.origin(), null, each.subject(), each.queue(), each.weight())));
-        clear();
+        List<Subscription> moving = List.copyOf(subscriptions.values());
+clear();
+moving.forEach(each -> successor.set(new PeerInterest(each.origin(), null, each.subject(), each.queue(), each.weight())));
     }
 
     /** The connection has ended: forgets everything, many subscriptions in steps. */
     public void clear() {
         List<Subscription> gone = new ArrayList<>(subscriptions.values());
-        subscriptions.clear();
+        subscriptions.keySet().forEach(budget::release); subscriptions.clear();
         gone.forEach(Subscription::close); // publishers pass over them from now on
         removeFrom(gone, 0);
     }

@@ -12,11 +12,13 @@ import java.util.Map;
  * configuration, or be found when its first client signs in. Owned by the loop of the connection.
  */
 public final class UnknownAccounts {
-    /** Bounds what a faulty server may cost; what it says beyond this is ignored. */
-    private static final int SUBSCRIPTIONS_MAX = 1_000_000;
+    
 
     private final Map<String, Map<InterestKey, PeerInterest>> accounts = new HashMap<>();
-    private int size;
+    private final InterestBudget budget;
+
+/** Those of {@code connection}. */
+public UnknownAccounts(PeerConnection connection) { this.budget = connection.interestBudget(); }
 
     private static InterestKey keyOf(PeerInterest interest) {
         return new InterestKey(interest.subject(), interest.queue(), interest.origin());
@@ -24,10 +26,8 @@ public final class UnknownAccounts {
 
     /** Somebody listens there. */
     public void set(String account, PeerInterest interest) {
-        if (size < SUBSCRIPTIONS_MAX
-                && accounts.computeIfAbsent(account, missing -> new HashMap<>()).put(keyOf(interest), interest)
-                        == null) {
-            size++;
+        InterestKey key = keyOf(interest);
+if (accounts.getOrDefault(account, Map.of()).containsKey(key) || budget.reserve(key)) { accounts.computeIfAbsent(account, missing -> new HashMap<>()).put(key, interest);
         }
     }
 
@@ -35,7 +35,7 @@ public final class UnknownAccounts {
     public void remove(String account, PeerInterest interest) {
         Map<InterestKey, PeerInterest> known = accounts.get(account);
         if (known != null && known.remove(keyOf(interest)) != null) {
-            size--;
+            budget.release(keyOf(interest));
             if (known.isEmpty()) {
                 accounts.remove(account);
             }
@@ -48,7 +48,7 @@ public final class UnknownAccounts {
         if (known == null) {
             return List.of();
         }
-        size -= known.size();
+        known.keySet().forEach(budget::release);
         return known.values();
     }
 }

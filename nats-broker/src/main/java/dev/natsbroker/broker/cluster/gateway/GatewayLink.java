@@ -40,7 +40,7 @@ final class GatewayLink implements LinkedSink {
         this.gateway = gateway;
         this.link = link;
         this.account = account;
-        this.remote = new RemoteInterest(account.interest(), this, link.loop());
+        this.remote = new RemoteInterest(account.interest(), this, gateway.connection());
         this.recent = recent;
         this.messages = PeerMessages.ofRoute((account.name() + ' ').getBytes(StandardCharsets.UTF_8));
         this.requests = messages.withReplyPrefix(replyPrefix);

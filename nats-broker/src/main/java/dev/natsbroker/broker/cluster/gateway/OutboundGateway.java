@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class OutboundGateway extends Gateway {
     private final RemoteCluster cluster;
     private final Map<String, GatewayLink> links = new ConcurrentHashMap<>();
-    private final UnknownAccounts unknown = new UnknownAccounts();
+    private final UnknownAccounts unknown = new UnknownAccounts(connection());
     private volatile @Nullable PeerInfo peer;
     private volatile boolean takesHeaders;
     private volatile int rank;

@@ -60,7 +60,7 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
         this.node = node;
         this.peer = peer;
         this.link = link;
-        this.remote = new RemoteInterest(peer.account().interest(), this, link.loop());
+        this.remote = new RemoteInterest(peer.account().interest(), this, node.connection());
         this.origin = peer.isHub() ? null : peer.cluster().getBytes(StandardCharsets.UTF_8);
         this.source = source(queues);
         this.mappedSource = source(null);

@@ -46,7 +46,7 @@ final class Route implements PeerSession {
 
     private final Announcer announcer;
     private final Map<String, RouteAccount> accounts = new ConcurrentHashMap<>();
-    private final UnknownAccounts unknown = new UnknownAccounts();
+    private final UnknownAccounts unknown;
     /** The account of the last message. */
     private @Nullable RouteAccount latest;
 
@@ -66,7 +66,7 @@ final class Route implements PeerSession {
 
     Route(PeerConnection connection, Routes routes, @Nullable RouteRequest request) {
         this.connection = connection;
-        this.routes = routes;
+        this.routes = routes; this.unknown = new UnknownAccounts(connection);
         this.request = request;
         this.slot = request == null ? RouteSlot.FIRST : request.slot();
         this.announcer = new Announcer(connection.link());

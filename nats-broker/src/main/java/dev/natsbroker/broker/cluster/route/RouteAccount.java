@@ -54,7 +54,7 @@ final class RouteAccount implements LinkedSink, Announcer.Writer {
         this.name = account.name().getBytes(StandardCharsets.UTF_8);
         this.field = isNamed ? (account.name() + ' ').getBytes(StandardCharsets.UTF_8) : new byte[0];
         this.messages = PeerMessages.ofRoute(field);
-        this.remote = new RemoteInterest(account.interest(), this, link.loop());
+        this.remote = new RemoteInterest(account.interest(), this, route.connection());
         this.source = MessageSource.ofServer(ConnectionKind.ROUTE, this, queues);
         this.arrivedQueues = queues;
         PeerInfo said = route.peer();
