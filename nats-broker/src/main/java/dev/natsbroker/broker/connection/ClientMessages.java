@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.connection;
 
+import dev.natsbroker.broker.message.Digits;
 import dev.natsbroker.broker.link.Chunk;
 import dev.natsbroker.broker.link.Staging;
 import dev.natsbroker.broker.message.Message;
@@ -52,7 +53,6 @@ final class ClientMessages {
 
     private static void appendWithoutHeaders(Staging target, Message message, byte[] sid) {
         int payloadLength = message.bodyLength() - message.headersLength();
-        byte[] size = Integer.toString(payloadLength).getBytes(StandardCharsets.US_ASCII);
         int replyLength = message.hasReply() ? message.replyLength() + 1 : 0;
         int length = MSG_LENGTH
                 + message.shownLength()
@@ -60,7 +60,7 @@ final class ClientMessages {
                 + sid.length
                 + 1
                 + replyLength
-                + size.length
+                + Digits.count(payloadLength)
                 + 2
                 + payloadLength
                 + 2;
@@ -70,7 +70,7 @@ final class ClientMessages {
             chunk.put(message.buffer(), message.replyOffset(), message.replyLength());
             chunk.put(' ');
         }
-        chunk.put(size, 0, size.length);
+        chunk.putNumber(payloadLength);
         putLineEnd(chunk);
         chunk.put(message.buffer(), message.bodyOffset() + message.headersLength(), payloadLength);
         putLineEnd(chunk);

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.link;
 
+import dev.natsbroker.broker.routing.ReadTime;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.unix.UnixChannel;
 import java.util.Arrays;
@@ -107,10 +108,12 @@ public final class Inbound {
             hold(bytes, 0, length);
             return;
         }
-        int used = reader.decode(bytes, length);
+        ReadTime time = loop.router().time();
+time.beginRead();
+try { int used = reader.decode(bytes, length);
         if (used < length && !reader.isClosing()) {
             hold(bytes, used, length);
-        }
+        } } finally { time.endRead(); }
     }
 
     private void serveReceivers() {

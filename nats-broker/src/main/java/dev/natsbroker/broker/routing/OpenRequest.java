@@ -16,7 +16,7 @@ final class OpenRequest {
     ServiceLatency.@Nullable Measurement measurement;
 
     /** When it was made, or answered last. */
-    volatile long lastNanos;
+    final AtomicLong lastNanos = new AtomicLong();
 
     OpenRequest(Account requester, ServiceResponses.Terms terms) {
         this.requester = requester;
@@ -30,10 +30,10 @@ final class OpenRequest {
         }
         System.arraycopy(subject, offset, reply, 0, length);
         replyLength = length;
-        lastNanos = now;
+        lastNanos.setRelease(now);
     }
 
     boolean isOverdue(long now) {
-        return now - lastNanos > terms.thresholdNanos();
+        return now - lastNanos.get() > terms.thresholdNanos();
     }
 }

@@ -24,23 +24,30 @@ final class OpenRequests {
     /** In place of a number: there is no request. */
     static final long NONE = -1;
 
-    /** A number has one slot in each of these ranges. The first that is free is used, so a quiet service fills few. */
-    private static final int[] RANGES = {16, 128, 1024};
+    private static final int FEW_SLOTS = 16;
+private static final int MANY_SLOTS = 1024;
 
-    private static final int DRAWS = 4;
+/** The bit of a number that says that its slot is one of the many. The bits above it name the slot. */
+private static final long OF_MANY = 2;
+
+private static final int KIND_BITS = 2;
+private static final int DRAWS = 8;
 
     /** More than one, so that looking keeps up with adding. */
     private static final int LOOKS_FOR_OVERDUE = 3;
 
     private final long numbers;
     private final AtomicReferenceArray<@Nullable OpenRequest> slots =
-            new AtomicReferenceArray<>(Arrays.stream(RANGES).sum());
+            new AtomicReferenceArray<>(FEW_SLOTS + MANY_SLOTS);
     private final Map<Long, OpenRequest> others = new ConcurrentHashMap<>();
 
     /** The entries of the map that no timer looks after take turns here to be looked at. */
     private final Queue<OpenRequest> turns = new ConcurrentLinkedQueue<>();
 
-    /** @param numbers how many numbers there are; even */
+    /** Set once the few slots were crowded; a quiet service never fills the many. */
+private volatile boolean isBusy;
+
+/** @param numbers how many numbers there are; a multiple of four */
     OpenRequests(long numbers) {
         this.numbers = numbers;
     }
@@ -49,61 +56,35 @@ final class OpenRequests {
     long addToSlot(Message request, Account requester, ServiceResponses.Terms terms, long now, RandomGenerator random) {
         forgetOverdue(now);
         for (int draw = 0; draw < DRAWS; draw++) {
-            long number = random.nextLong(numbers) & ~1L;
-            OpenRequest slot = takeFreeSlot(number, requester, terms, now);
+            long number = (random.nextLong(numbers) & (-1L << KIND_BITS)) | (isBusy ? OF_MANY : 0); OpenRequest slot = takeFreeSlot(number, requester, terms, now);
             if (slot != null) {
                 slot.requester = requester;
                 slot.terms = terms;
                 slot.replyTo(request.buffer(), request.replyOffset(), request.replyLength(), now);
-                slot.number.set(number);
-                // After it is set: of two threads that draw the same number, at least one sees the other.
-                if (slotWith(number, slot) == null) {
-                    return number;
-                }
-                slot.number.compareAndSet(number, NONE);
-            }
-        }
-        return NONE;
-    }
+                slot.number.setRelease(number);
+return number;
+} }
+isBusy = true;
+return NONE; }
 
-    private @Nullable OpenRequest takeFreeSlot(long number, Account requester, ServiceResponses.Terms terms, long now) {
-        int first = 0;
-        for (int size : RANGES) {
-            int index = first + place(number, size);
-            OpenRequest slot = slots.get(index);
-            if (slot == null) {
-                OpenRequest made = new OpenRequest(requester, terms);
-                return slots.compareAndSet(index, null, made) ? made : null;
-            }
-            long present = slot.number.get();
-            if ((present == NONE || (present != TAKEN && slot.isOverdue(now)))
-                    && slot.number.compareAndSet(present, TAKEN)) {
-                return slot;
-            }
-            first += size;
-        }
-        return null;
-    }
+private @Nullable OpenRequest takeFreeSlot(long number, Account requester, ServiceResponses.Terms terms, long now) {
+int index = slotOf(number);
+OpenRequest slot = slots.get(index);
+if (slot == null) { OpenRequest made = new OpenRequest(requester, terms); return slots.compareAndSet(index, null, made) ? made : null; }
+long present = slot.number.get();
+boolean isFree = present == NONE || (present != TAKEN && slot.isOverdue(now));
+return isFree && slot.number.compareAndSet(present, TAKEN) ? slot : null;
+}
 
-    private @Nullable OpenRequest slotWith(long number, @Nullable OpenRequest except) {
-        int first = 0;
-        for (int size : RANGES) {
-            OpenRequest slot = slots.get(first + place(number, size));
-            if (slot != null && slot != except && slot.number.get() == number) {
-                return slot;
-            }
-            first += size;
-        }
-        return null;
-    }
-
-    private static int place(long number, int size) {
-        return (int) (number >>> 1) & (size - 1);
-    }
+/** A number has one slot, so two open requests never have the same number. */
+private static int slotOf(long number) {
+int bits = (int) (number >> KIND_BITS);
+return (number & OF_MANY) == 0 ? bits & (FEW_SLOTS - 1) : FEW_SLOTS + (bits & (MANY_SLOTS - 1));
+} 
 
     /** Notes any request, and returns its number. */
     long add(OpenRequest request, RandomGenerator random) {
-        forgetOverdue(request.lastNanos);
+        forgetOverdue(request.lastNanos.get());
         long number;
         do {
             number = random.nextLong(numbers) | 1;
@@ -136,7 +117,7 @@ final class OpenRequests {
         if (!isOfSlot(number)) {
             return others.get(number);
         }
-        OpenRequest slot = slotWith(number, null);
+        OpenRequest slot = slots.get(slotOf(number));
         return slot != null && slot.number.compareAndSet(number, TAKEN) ? slot : null;
     }
 

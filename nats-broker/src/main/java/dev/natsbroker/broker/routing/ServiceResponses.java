@@ -108,8 +108,7 @@ public final class ServiceResponses implements AccountBridge {
             Terms terms,
             ServiceLatency.@Nullable Measurement measurement,
             Router router) {
-        listen();
-        long now = clock.nanoTime();
+        listen(); long now = router.time().nanoTime(clock);
         long ofSlot = terms.isSingle() && measurement == null
                 ? open.addToSlot(request, requester, terms, now, router.random())
                 : OpenRequests.NONE;
@@ -175,7 +174,7 @@ public final class ServiceResponses implements AccountBridge {
         if (request == null) {
             return 0;
         }
-        long now = clock.nanoTime();
+        long now = router.time().nanoTime(clock);
         boolean isInTime = !request.isOverdue(now);
         if (isInTime && trace != null) {
             trace.imported(request.requester.name(), response, Arrays.copyOf(request.reply, request.replyLength));
@@ -185,7 +184,7 @@ public final class ServiceResponses implements AccountBridge {
             return 0;
         }
         if (!request.terms.isSingle()) {
-            request.lastNanos = now;
+            request.lastNanos.setRelease(now);
         }
         return respond(trace == null ? response : TracedDelivery.disabled(response), number, request, router);
     }
