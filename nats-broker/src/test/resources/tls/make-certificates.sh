@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes the certificates and keys of the TLS tests anew, in this folder. Needs openssl 3. They are valid for 30 years and are
+# Makes the certificates and keys of the TLS tests again, in this folder. Needs openssl 3. They are valid for 30 years and are
 # of no use outside of these tests. The keys of the authorities are thrown away.
 set -euo pipefail
 cd "$(dirname "$0")"

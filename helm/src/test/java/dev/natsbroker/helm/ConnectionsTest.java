@@ -8,7 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
 
-/** What is there for those who connect: services, ingress, network policy, nats-box. */
+/** The resources that clients connect through: services, ingress, network policy, nats-box. */
 class ConnectionsTest {
 
     @Test

@@ -11,7 +11,7 @@ import software.pando.crypto.nacl.CryptoBox;
 
 /**
  * A curve key (xkey): two parties who know each other's public key can send each other what nobody else can read or change. A sealed message
- * is a box of NaCl (X25519, XSalsa20, Poly1305) behind its nonce:
+ * is a box of NaCl (X25519, XSalsa20, Poly1305) after its nonce:
  *
  * <pre>
  *  0        4                 28               44

@@ -28,7 +28,7 @@ public interface DiskFile extends AutoCloseable {
      * Makes the content survive a loss of power (fdatasync). If it fails, nobody knows what is on the disk: what was written since
      * the last success must be taken for lost, and a second try that succeeds proves nothing.
      *
-     * @throws LostWritesException if it fails; it says whether that was for want of room
+     * @throws LostWritesException if it fails; it says whether the disk had no space
      */
     void force() throws IOException;
 

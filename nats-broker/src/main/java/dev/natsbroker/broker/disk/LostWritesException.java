@@ -6,7 +6,7 @@ import java.nio.file.Path;
 /**
  * A force has failed: what was written since the last one must be taken for lost, whatever a second try says. Network file systems, and some
  * with quotas, tell of a lack of room only here. That is no {@link DiskFullException}: a write that found no room has not happened, but nobody
- * knows which of these have. Who can write all of it anew, into a new file, may go on as on a full disk.
+ * knows which of these have. A caller that can write all of it again, into a new file, may go on as on a full disk.
  */
 public final class LostWritesException extends IOException {
     private static final long serialVersionUID = 1L;

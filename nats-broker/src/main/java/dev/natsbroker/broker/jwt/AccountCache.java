@@ -27,7 +27,7 @@ final class AccountCache {
         this.clock = clock;
     }
 
-    /** The account's time begins anew. */
+    /** The account's time starts again. */
     void add(String account) {
         lock.lock();
         try {

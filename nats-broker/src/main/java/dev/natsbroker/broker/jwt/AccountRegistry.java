@@ -56,7 +56,7 @@ public interface AccountRegistry {
      * What has become of a token.
      *
      * @param account the account that it is about
-     * @param result what operators are told
+     * @param result the text reported to operators
      */
     record Update(String account, String result) {}
 }

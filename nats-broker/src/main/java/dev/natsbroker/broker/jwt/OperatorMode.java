@@ -30,7 +30,7 @@ public record OperatorMode(
      * Reads the tokens that {@code options} hold. Accounts that cannot be trusted are left out: nobody can log in to them.
      *
      * @param seconds the time now, since 1970
-     * @param log is told what is left out, and why
+     * @param log receives what is left out, and why
      * @param disk holds the accounts of a resolver with a folder
      * @param tokens reads the tokens, and knows those of the last time
      * @param finder has found accounts; null if nobody looks for them

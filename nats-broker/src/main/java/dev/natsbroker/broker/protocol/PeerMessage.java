@@ -128,7 +128,7 @@ public final class PeerMessage {
 
     /**
      * JetStream delivers messages under another subject than their own; then the reply subject, an acknowledgement's, carries their own one
-     * behind an {@code @}. Returns the position of that, or -1.
+     * after an {@code @}. Returns the position of that, or -1.
      */
     private static int carriedSubject(byte[] bytes, int reply, int length) {
         if (length <= ACK.length || !Subjects.equal(ACK, 0, bytes, reply, ACK.length)) {

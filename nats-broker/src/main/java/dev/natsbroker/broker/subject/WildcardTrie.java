@@ -81,7 +81,7 @@ final class WildcardTrie<T> {
         return node;
     }
 
-    /** Lets go of the nodes of the last match, so that removed subscriptions are not kept alive. */
+    /** Releases the nodes of the last match, so that removed subscriptions are not kept alive. */
     void forgetHits() {
         Arrays.fill(hits, 0, hitCount, null);
         hitCount = 0;

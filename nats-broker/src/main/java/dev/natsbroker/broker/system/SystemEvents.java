@@ -29,7 +29,7 @@ import tools.jackson.core.JsonGenerator;
 final class SystemEvents implements ClientWatcher {
     private static final long FIRST_BEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long BEAT_NANOS = TimeUnit.SECONDS.toNanos(10);
-    /** So many beats after each other, all accounts with connections are told of again. */
+    /** After this many beats, all accounts with connections are reported again. */
     private static final int BEATS_PER_ROUND = 3;
 
     private static final long GATHERING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -181,7 +181,7 @@ final class SystemEvents implements ClientWatcher {
 
     // ---- accounts ----
 
-    /** Many clients may come at once: an account is told of after a moment, for all of them. */
+    /** Many clients may come at once: an account is reported after a moment, for all of them. */
     private void changed(String account) {
         if (changed.isEmpty()) {
             lane.timers().after(GATHERING_NANOS, this::tellOfAccounts);

@@ -67,7 +67,7 @@ final class PrivateKeys {
         return pkcs8(Der.of(Der.SEQUENCE, List.of(EC_PUBLIC_KEY, curveOf(sec1, path))), sec1);
     }
 
-    /** The identifier of the curve, which stands behind version and key. */
+    /** The identifier of the curve, which follows version and key. */
     private static Der curveOf(byte[] sec1, Path path) {
         try {
             for (Der part : Der.parse(sec1).parts()) {

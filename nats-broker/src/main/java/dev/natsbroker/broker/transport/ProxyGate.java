@@ -24,7 +24,7 @@ final class ProxyGate extends ChannelInboundHandlerAdapter {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ClientConnection client;
-    /** What settles the encryption behind this; null for a port in plain text. */
+    /** What settles the encryption after this; null for a port in plain text. */
     private final @Nullable TlsGate tls;
 
     private final Timers timers;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The client in a cluster of three servers, of which it is told the first one only. */
+/** The client in a cluster of three servers, of which it is given only the first. */
 @Timeout(60)
 @SuppressWarnings("try") // Connection.close() declares InterruptedException
 class JnatsClusterTest {

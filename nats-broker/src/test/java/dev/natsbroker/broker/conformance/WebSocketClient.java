@@ -190,7 +190,7 @@ final class WebSocketClient implements AutoCloseable {
         return this;
     }
 
-    /** What has come behind the text that was expected last. */
+    /** What has come after the text that was expected last. */
     String restOfFrame() {
         String rest = text.toString(StandardCharsets.UTF_8);
         text.reset();
@@ -209,7 +209,7 @@ final class WebSocketClient implements AutoCloseable {
         return RawClient.parseInfo(info.substring(0, info.length() - 2));
     }
 
-    /** Requires a closing frame with this status and reason, and the end of the connection behind it. */
+    /** Requires a closing frame with this status and reason, and the end of the connection after it. */
     void expectClosed(int status, String reason) {
         Frame frame = next();
         assertThat(frame.first()).as("frame <%s>", frame.text()).isEqualTo(FINAL | CLOSE);

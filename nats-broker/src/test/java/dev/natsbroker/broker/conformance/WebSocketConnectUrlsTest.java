@@ -27,7 +27,7 @@ class WebSocketConnectUrlsTest {
     @Test
     void shouldTellClientsOfServersThatJoinAndLeave() {
         try (WebSocketClient early = WebSocketClient.connect(server.webSocketPort(), "\"protocol\":1")) {
-            early.expectSilenceUntilPong(); // only after the first PONG a client is told news
+            early.expectSilenceUntilPong(); // a client gets updates only after the first PONG
             try (RoutePeer peer = RoutePeer.join(server, "B", URLS)) {
                 assertThat(urls(peer.info(), "ws_connect_urls")).containsExactly(own);
                 assertThat(urls(early.readInfo(), "connect_urls")).containsExactly(own, OTHER);

@@ -67,7 +67,7 @@ public final class SimulatedDisk implements Disk {
 
     /** From now on another run of the operating system uses it: what is missing may have been torn by a loss of power. */
     public void reboot() {
-        locked(() -> bootId = "behind " + operations + " of " + bootId);
+        locked(() -> bootId = "after " + operations + " of " + bootId);
     }
 
     /** The disk after a loss of power and a restart. It is healthy, and of the same capacity. */
@@ -77,7 +77,7 @@ public final class SimulatedDisk implements Disk {
             SimulatedDisk after = new SimulatedDisk(new Random(random.nextLong()), names.afterCrash(random));
             after.capacityBytes = capacityBytes;
             after.offersUncached = offersUncached;
-            after.bootId = "behind " + operations + " of " + bootId;
+            after.bootId = "after " + operations + " of " + bootId;
             return after;
         });
     }
@@ -128,7 +128,7 @@ public final class SimulatedDisk implements Disk {
         SimulatedNames left = powerCut ? names.afterCrash(random) : names.copy();
         image = new SimulatedDisk(new Random(random.nextLong()), left);
         image.offersUncached = offersUncached;
-        image.bootId = powerCut ? "behind " + operations + " of " + bootId : bootId;
+        image.bootId = powerCut ? "after " + operations + " of " + bootId : bootId;
     }
 
     /** The files whose paths fit, sorted. */

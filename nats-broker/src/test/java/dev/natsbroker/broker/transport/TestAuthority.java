@@ -32,7 +32,7 @@ import javax.security.auth.x500.X500Principal;
 
 /**
  * An authority that issues certificates for clients and says by OCSP, on a free port of the loopback interface, what became of them. All that it
- * issues and says holds from 2025 to 2049, unless it is told to say what is out of date.
+ * issues and says holds from 2025 to 2049, unless it is asked to say what is out of date.
  */
 public final class TestAuthority implements AutoCloseable {
     /** What the responder says of every certificate. */

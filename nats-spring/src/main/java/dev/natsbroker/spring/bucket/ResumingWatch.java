@@ -38,7 +38,7 @@ public abstract class ResumingWatch implements AutoCloseable {
     private volatile long lastSequence;
     private volatile boolean closed;
 
-    /** A watch that has not begun; {@code updatesOnly} leaves out what is there at its first beginning. */
+    /** A watch that has not begun; {@code updatesOnly} leaves out the entries that exist when it first starts. */
     protected ResumingWatch(boolean updatesOnly) {
         this.updatesOnly = updatesOnly;
     }

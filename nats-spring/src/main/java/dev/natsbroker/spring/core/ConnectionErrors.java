@@ -172,7 +172,7 @@ final class ConnectionErrors implements ErrorListener {
         if (application != null) {
             application.socketWriteTimeout(connection);
         } else {
-            log.warn("NATS connection '{}': the server took too long to read; connecting anew", name);
+            log.warn("NATS connection '{}': the server took too long to read; reconnecting", name);
         }
     }
 }

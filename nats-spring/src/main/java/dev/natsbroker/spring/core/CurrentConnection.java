@@ -59,7 +59,7 @@ final class CurrentConnection {
     }
 
     /**
-     * What is there, or being made; begins to make it if nobody has.
+     * The connection, established or pending; starts connecting if there is none.
      *
      * @throws NatsConnectionException if it was stopped
      */

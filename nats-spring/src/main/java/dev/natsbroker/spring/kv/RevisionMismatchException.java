@@ -20,7 +20,7 @@ public class RevisionMismatchException extends NatsException {
         super(
                 "Key '" + key + "' in bucket '" + bucket + "' is at revision "
                         + (actual == UNKNOWN ? "unknown" : Long.toString(actual)) + ", expected was " + expected
-                        + "; read it again and decide anew, or use update(key, function)",
+                        + "; read it again and retry, or use update(key, function)",
                 cause);
         this.bucket = bucket;
         this.key = key;

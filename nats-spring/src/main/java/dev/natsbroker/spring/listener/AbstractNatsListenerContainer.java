@@ -58,7 +58,7 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
         this.ownRequests = new OwnRequests(id);
     }
 
-    /** Is told what happens to this container as {@link NatsListenerEvent}s; nobody if not set. */
+    /** Receives what happens to this container as {@link NatsListenerEvent}s; nobody if not set. */
     public final void setApplicationEventPublisher(@Nullable ApplicationEventPublisher publisher) {
         events.setPublisher(publisher);
     }

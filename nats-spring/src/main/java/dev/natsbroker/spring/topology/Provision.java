@@ -2,7 +2,7 @@ package dev.natsbroker.spring.topology;
 
 /** What an application does about a stream or consumer that it wants. */
 public enum Provision {
-    /** Nothing: what is there is taken as it is. */
+    /** Nothing: existing resources are used as they are. */
     NONE,
 
     /** It must exist and fit. */

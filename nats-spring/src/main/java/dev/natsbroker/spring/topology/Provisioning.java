@@ -60,7 +60,7 @@ public abstract class Provisioning<D, I> {
     /** What it is, for people, e.g. {@code stream 'ORDERS'}. */
     protected abstract String describe(D wanted);
 
-    /** What is there; null if nothing is. */
+    /** The existing resource; null if there is none. */
     protected abstract @Nullable I find(JetStreamManagement jetStream, D wanted)
             throws IOException, JetStreamApiException;
 
@@ -81,7 +81,7 @@ public abstract class Provisioning<D, I> {
     }
 
     /**
-     * Makes sure that it is there, as far as the mode goes; what is there then.
+     * Makes sure that the resource exists, as far as the mode allows, and returns it.
      *
      * @throws TopologyException if it is missing or not as wanted and may not be created or changed, or the server refuses
      */

@@ -54,16 +54,16 @@ final class RequestRing {
 
     void remove(PullRequest request) {
         PullRequest before = request.previous;
-        PullRequest behind = request.next;
+        PullRequest successor = request.next;
         if (before == null) {
-            head = behind;
+            head = successor;
         } else {
-            before.next = behind;
+            before.next = successor;
         }
-        if (behind == null) {
+        if (successor == null) {
             tail = before;
         } else {
-            behind.previous = before;
+            successor.previous = before;
         }
         request.next = null;
         request.previous = null;
@@ -72,18 +72,18 @@ final class RequestRing {
     }
 
     private void insertBehind(@Nullable PullRequest before, PullRequest request) {
-        PullRequest behind = before == null ? head : before.next;
+        PullRequest successor = before == null ? head : before.next;
         request.previous = before;
-        request.next = behind;
+        request.next = successor;
         if (before == null) {
             head = request;
         } else {
             before.next = request;
         }
-        if (behind == null) {
+        if (successor == null) {
             tail = request;
         } else {
-            behind.previous = request;
+            successor.previous = request;
         }
         size++;
         oneShots += request.asked.noWait ? 1 : 0;

@@ -59,17 +59,17 @@ final class StartPosition {
     private long firstSequence() {
         ConsumerConfig config = context.config();
         long first = Math.max(store.firstSequence(), context.stream.emptyBelow());
-        long behind = store.lastSequence() + 1;
+        long afterLast = store.lastSequence() + 1;
         Instant time = config.optStartTime();
         long wanted = switch (config.deliverPolicy()) {
             case ALL, LAST_PER_SUBJECT -> first;
             case LAST -> lastMatching();
-            case NEW -> behind;
+            case NEW -> afterLast;
             case BY_START_SEQUENCE -> config.optStartSeq() < 0 ? Long.MAX_VALUE : config.optStartSeq();
             case BY_START_TIME -> time == null ? first : store.firstAtOrAfter(nanos(time));
         };
         boolean mayWait = config.optStartSeq() != 0;
-        return Math.max(mayWait ? wanted : Math.min(wanted, behind), first);
+        return Math.max(mayWait ? wanted : Math.min(wanted, afterLast), first);
     }
 
     private long lastMatching() {

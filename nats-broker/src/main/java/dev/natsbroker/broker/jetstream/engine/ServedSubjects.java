@@ -10,7 +10,7 @@ import java.util.Map;
 
 /**
  * The subscriptions by which a replicated stream and its consumers get requests. A request that another server has sent is dropped silently if
- * the subscription has ended when it arrives, so that the other servers are told first. Owned by the lane.
+ * the subscription has ended when it arrives, so that the other servers are notified first. Owned by the lane.
  */
 final class ServedSubjects {
     private final Interest interest;

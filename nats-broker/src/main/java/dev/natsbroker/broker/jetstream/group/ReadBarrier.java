@@ -35,7 +35,7 @@ final class ReadBarrier {
 
     private static final Duration TICK = Duration.ofMillis(20);
 
-    /** Is told once for each time that it waits. */
+    /** Is notified once each time it waits. */
     interface Waiting {
 
         ReadIndex.Target target();

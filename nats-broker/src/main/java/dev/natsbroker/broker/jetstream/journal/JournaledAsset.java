@@ -41,7 +41,7 @@ public interface JournaledAsset {
      * intact.
      *
      * @param position about where it stood
-     * @param isMissing whether something shows that entries are missing there; otherwise it stood behind the last block, and most likely was
+     * @param isMissing whether something shows that entries are missing there; otherwise it came after the last block, and most likely was
      *     never durable, or is from an older use of the file
      * @return whether it was intact
      */

@@ -69,7 +69,7 @@ final class LanePlaces {
     }
 
     /** What follows the last block, as far as it could reach. */
-    List<Place> behind(@Nullable Block last) {
+    List<Place> after(@Nullable Block last) {
         long first = last == null ? Long.MIN_VALUE : last.file().generation();
         List<Place> places = new ArrayList<>();
         files.tailMap(first, true).forEach((generation, path) -> {

@@ -211,7 +211,7 @@ final class LaneRecovery {
         Begun begun = places.begunAt(expected);
         long to = begun == null ? expected : expected + begun.length();
         highest = Math.max(highest, to);
-        LostPiece piece = new LostPiece(expected, to, places.behind(last));
+        LostPiece piece = new LostPiece(expected, to, places.after(last));
         Path broken = places.brokenEnd();
         if (broken != null) {
             lostPieces.put(blocks.size(), piece);
@@ -311,7 +311,7 @@ final class LaneRecovery {
 
     /**
      * Everything before {@code position} is not needed any more. The files are not used again: they may hold entries that were not applied,
-     * torn ones or those of a group without its end, and the next recovery could find them behind its last block. The same goes for spares after a
+     * torn ones or those of a group without its end, and the next recovery could find them after its last block. The same goes for spares after a
      * loss of power: one may have been in use, and have lost its new name.
      */
     void finish(long position, boolean laneGoesOn) throws IOException {

@@ -226,7 +226,7 @@ public final class ConsumerState implements DurableState {
     private void applyDelivered(long sequence, long time, boolean isAcked) {
         if (sequence <= deliveredStream) {
             throw new IllegalArgumentException(
-                    "Message " + sequence + " is delivered for the first time behind " + deliveredStream);
+                    "Message " + sequence + " is delivered for the first time after " + deliveredStream);
         }
         deliveredConsumer++;
         deliveredStream = sequence;

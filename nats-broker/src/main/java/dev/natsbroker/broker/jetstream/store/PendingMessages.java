@@ -359,16 +359,16 @@ public final class PendingMessages {
 
     private void unlinkOrder(int entry) {
         int before = orderPrevious[entry];
-        int behind = orderNext[entry];
+        int successor = orderNext[entry];
         if (before == NONE) {
-            orderHead = behind;
+            orderHead = successor;
         } else {
-            orderNext[before] = behind;
+            orderNext[before] = successor;
         }
-        if (behind == NONE) {
+        if (successor == NONE) {
             orderTail = before;
         } else {
-            orderPrevious[behind] = before;
+            orderPrevious[successor] = before;
         }
     }
 
@@ -392,16 +392,16 @@ public final class PendingMessages {
             return;
         }
         int before = placePrevious[entry];
-        int behind = placeNext[entry];
+        int successor = placeNext[entry];
         if (before == NONE) {
-            heads[list] = behind;
+            heads[list] = successor;
         } else {
-            placeNext[before] = behind;
+            placeNext[before] = successor;
         }
-        if (behind == NONE) {
+        if (successor == NONE) {
             tails[list] = before;
         } else {
-            placePrevious[behind] = before;
+            placePrevious[successor] = before;
         }
         places[entry] = NOWHERE;
         queued -= list == QUEUE ? 1 : 0;

@@ -207,7 +207,7 @@ public interface StreamStore extends AutoCloseable {
     /** Deletes everything; the store is not used any more. */
     void delete();
 
-    /** Lets go of files and memory; what was appended stays. */
+    /** Releases files and memory; what was appended stays. */
     @Override
     void close();
 }

@@ -24,7 +24,7 @@ final class SubjectArena {
     private static final int FIRST_CAPACITY = 256;
     private static final byte[] NOTHING = new byte[0];
 
-    /** Is told that compaction moved a subject. */
+    /** Is notified that compaction moved a subject. */
     @FunctionalInterface
     interface Moves {
         void moved(int id, int place);
@@ -68,7 +68,7 @@ final class SubjectArena {
         return (int) INTS.get(array(place), offset(place) - 4);
     }
 
-    /** Lets go of a subject; others may move meanwhile. */
+    /** Releases a subject; others may move meanwhile. */
     void remove(int place) {
         int chunk = place >>> PLACE_BITS;
         int offset = offset(place);

@@ -22,7 +22,7 @@ record CopyCheck(StreamModel copy, StreamSnapshot state, Facts facts, Set<String
                 requireSeen(source[0], number, message);
                 Long before = last.put(source[0] + source[source.length - 1], number);
                 if (before != null && before >= number) {
-                    throw failure(message + " comes behind " + before);
+                    throw failure(message + " comes after " + before);
                 }
             }
         });

@@ -233,7 +233,7 @@ class JournalRecoveryTest {
         assertThat(rig.files(".spare")).isEmpty();
     }
 
-    /** One may have been in use, and have lost its new name: what it holds would be found behind new entries. */
+    /** One may have been in use, and have lost its new name: what it holds would be found after new entries. */
     @Test
     void shouldNotUseSparesAgainAfterALossOfPower() throws IOException {
         JournalRig rig = rigWithFiveBlocks(1);

@@ -67,7 +67,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
     long pausedUntil;
     private long pausedFrom;
 
-    /** Whether the server is told of no commits. */
+    /** Whether commit notifications are withheld from the server. */
     boolean isLagging;
 
     /** Whether its questions and answers are lost; heartbeats and logs are not. */
@@ -230,7 +230,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         isKilled = true;
     }
 
-    /** Leaves the cluster as a server does that is told to stop. */
+    /** Leaves the cluster as a server does that is asked to stop. */
     CompletableFuture<?> stop() {
         return control.ask(node::stop).thenCompose(stopping -> stopping).thenRun(this::kill);
     }

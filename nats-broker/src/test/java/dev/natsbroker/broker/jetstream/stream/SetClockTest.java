@@ -66,7 +66,7 @@ class SetClockTest {
             assertThat(s.state().deleted()).containsExactly(2L);
             s.advance(Duration.ofSeconds(10));
             assertThat(s.state().subjects())
-                    .as("what is behind them does not wait")
+                    .as("what is after them does not wait")
                     .containsOnlyKeys("s.1");
             assertThat(s.state().messages()).isEqualTo(2);
             s.advance(Duration.ofSeconds(40));

@@ -147,7 +147,7 @@ final class CheckpointCapture {
         obsolete.add(core.files.index(segment.first, generation));
     }
 
-    /** Lets go of files with the next checkpoint. */
+    /** Releases files with the next checkpoint. */
     void forget(List<Path> needless) {
         obsolete.addAll(needless);
         core.dirty |= !needless.isEmpty();

@@ -139,7 +139,7 @@ final class DamageLog {
             ranges.forEach(sequences::add);
         } catch (DamagedFileException e) {
             dirty = true;
-            mended("The list of lost messages begins anew: " + e.getMessage());
+            mended("The list of lost messages starts again: " + e.getMessage());
         }
     }
 }

@@ -48,7 +48,7 @@ final class Deletions {
         bits[word] = -1L;
     }
 
-    /** The first clear bit at or behind {@code from}; may lie behind the segment's last entry. */
+    /** The first clear bit at or after {@code from}; may lie after the segment's last entry. */
     int nextClear(int from) {
         int word = from >>> 6;
         if (word >= bits.length) {
@@ -64,7 +64,7 @@ final class Deletions {
         return (word << 6) + Long.numberOfTrailingZeros(clear);
     }
 
-    /** The first set bit at or behind {@code from} and before {@code end}, or {@code end}. */
+    /** The first set bit at or after {@code from} and before {@code end}, or {@code end}. */
     int nextSet(int from, int end) {
         for (int word = from >>> 6; word < bits.length; word++) {
             long set = bits[word] & (word == from >>> 6 ? -1L << from : -1L);

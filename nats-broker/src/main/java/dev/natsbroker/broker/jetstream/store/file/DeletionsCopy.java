@@ -25,9 +25,9 @@ final class DeletionsCopy {
         int entries = newest.entries();
         int from = newest.deleted.nextSet(0, entries);
         while (from < entries) {
-            int behind = Math.min(entries, newest.deleted.nextClear(from));
-            ranges.add(newest.first + from, newest.first + behind - 1);
-            from = newest.deleted.nextSet(behind, entries);
+            int rangeEnd = Math.min(entries, newest.deleted.nextClear(from));
+            ranges.add(newest.first + from, newest.first + rangeEnd - 1);
+            from = newest.deleted.nextSet(rangeEnd, entries);
         }
         ranges.normalize();
         byte[] body = new byte[ranges.encodedMax()];

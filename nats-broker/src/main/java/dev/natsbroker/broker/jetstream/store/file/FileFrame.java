@@ -142,7 +142,7 @@ record FileFrame(byte kind, long asset, byte[] bytes) {
         publish(disk, path);
     }
 
-    /** Puts a file out of the way that cannot be read: it is told of once, and never deleted or overwritten. */
+    /** Puts a file out of the way that cannot be read: it is reported once, and never deleted or overwritten. */
     static void putAside(Disk disk, Path path) throws IOException {
         if (disk.exists(path)) {
             disk.move(path, path.resolveSibling(path.getFileName() + ".damaged"));

@@ -122,7 +122,7 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
         core.dirty |= checkpoint == null || description.isDirty() || !core.damage.isEmpty();
     }
 
-    // --- what is there
+    // --- state and messages
 
     @Override
     public long messages() {
@@ -384,7 +384,7 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
     }
 
     /**
-     * Lets go of memory, and writes what is gathered, if nobody has used the store since the last call. To be called every few
+     * Releases memory, and writes what is gathered, if nobody has used the store since the last call. To be called every few
      * seconds.
      */
     public void tick() {

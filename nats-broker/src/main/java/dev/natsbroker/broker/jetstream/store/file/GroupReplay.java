@@ -52,7 +52,7 @@ final class GroupReplay {
         }
     }
 
-    /** A damaged piece of the journal follows, with more behind it. */
+    /** A damaged piece of the journal follows, with more after it. */
     void goOn() {
         if (open) {
             apply();

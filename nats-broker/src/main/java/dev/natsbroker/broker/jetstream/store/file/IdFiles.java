@@ -17,7 +17,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * The message ids of a stream in files, which outlive the messages: of ids that came since the last checkpoint the journal tells, in the
- * records of their messages. Entries are numbered without end; a part of the numbers is one file, written anew as long as it grows, and
+ * records of their messages. Entries are numbered without end; a part of the numbers is one file, rewritten as long as it grows, and
  * removed when none of its ids is remembered any more. Owned by the stream's lane.
  *
  * <pre>
@@ -156,7 +156,7 @@ final class IdFiles {
         }
     }
 
-    /** Gathers the files that checkpoint {@code number} has to write, and adds those to {@code obsolete} that are needless behind it. */
+    /** Gathers the files that checkpoint {@code number} has to write, and adds those to {@code obsolete} that are needless after it. */
     List<NewPart> capture(long number, List<Path> obsolete) {
         List<NewPart> grown = new ArrayList<>();
         long next = table.nextNumber();

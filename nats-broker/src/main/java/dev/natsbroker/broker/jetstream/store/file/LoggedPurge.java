@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A purge of a stream, in steps. Owned by the stream's lane.
  *
  * <p>It is logged once, before the first message goes, and a recovery does all of it at that place. What is logged while it goes on does not
- * change what becomes of it: new messages lie behind it, and what else is removed would have gone anyway. Only a checkpoint in between holds
+ * change what becomes of it: new messages lie after it, and what else is removed would have gone anyway. Only a checkpoint in between holds
  * a half of it, and has the journal forget the entry, so that the next step logs it again.
  */
 final class LoggedPurge implements Purge {
@@ -62,7 +62,7 @@ final class LoggedPurge implements Purge {
         if (purge == null) {
             left = passKept(core.table.prepare(filter, work));
             if (left == 0 && jump > 0) {
-                left = Math.min(1, passKept(Integer.MAX_VALUE)); // what is stored next must lie behind
+                left = Math.min(1, passKept(Integer.MAX_VALUE)); // what is stored next must come after the purge
             }
             if (left == 0 || jump <= core.last && !isAnythingThere()) {
                 return left;

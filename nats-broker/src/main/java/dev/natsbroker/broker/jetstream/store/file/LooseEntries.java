@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
 /**
- * Entries from behind the last block of a journal. They may be of a block whose header is lost, but also of one that found no space, or of
+ * Entries from after the last block of a journal. They may be of a block whose header is lost, but also of one that found no space, or of
  * an older use of the file. So only messages count that are newer than all others, and a group only if it is whole and has nothing but
  * these: what else it did cannot be proven. Owned by the recovering thread.
  */

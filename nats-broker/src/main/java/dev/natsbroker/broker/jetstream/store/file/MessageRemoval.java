@@ -101,7 +101,7 @@ final class MessageRemoval {
         }
     }
 
-    /** A message was deleted before the checkpoint that the store stands at; whether it was overwritten behind that is unknown. */
+    /** A message was deleted before the checkpoint that the store stands at; whether it was overwritten after that is unknown. */
     void eraseAgain(long sequence) {
         int number = core.segments.numberOf(sequence);
         Segment segment = number == core.segments.size() ? null : core.segments.get(number);
@@ -111,7 +111,7 @@ final class MessageRemoval {
         }
     }
 
-    /** What is to be overwritten at the next checkpoint; the list starts anew. */
+    /** What is to be overwritten at the next checkpoint; the list is empty afterwards. */
     List<Erasure> takeErasures() {
         List<Erasure> taken = erasures;
         erasures = new ArrayList<>();
@@ -134,13 +134,13 @@ final class MessageRemoval {
      * Removes the stream's oldest messages, from the live one at {@code from} to before {@code end}, but at most {@code most}. The caller notes
      * them as {@linkplain SegmentWriter#deleted deleted} and looks for the first that is left.
      *
-     * @return where to go on, which may be behind the end
+     * @return where to go on, which may be after the end
      */
     long clear(Segment segment, long from, long end, int most) {
         SegmentIndex index = core.indexForChange(segment);
-        int behind = (int) (end - segment.first);
+        int endEntry = (int) (end - segment.first);
         int entry = (int) (from - segment.first);
-        for (int i = 0; i < most && entry < behind; i++) {
+        for (int i = 0; i < most && entry < endEntry; i++) {
             int id = index.ids[index.locals[entry]];
             subtract(segment, index, entry);
             if (!core.table.removeOne(id) && core.table.count(id) == 1) {
@@ -151,7 +151,7 @@ final class MessageRemoval {
         return segment.first + entry;
     }
 
-    /** Removes a live message that belongs to a purge, of which the listener is told as a whole. */
+    /** Removes a live message that belongs to a purge, of which the listener is notified as a whole. */
     void take(Segment segment, long sequence) {
         SegmentIndex index = core.indexForChange(segment);
         int entry = (int) (sequence - segment.first);

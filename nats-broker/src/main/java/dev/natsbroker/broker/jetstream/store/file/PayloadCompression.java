@@ -84,7 +84,7 @@ final class PayloadCompression {
         }
     }
 
-    /** Lets go of memory; it is allocated again when needed. */
+    /** Releases memory; it is allocated again when needed. */
     void release() {
         scratch = new byte[0];
         if (deflater != null) {

@@ -4,8 +4,8 @@ package dev.natsbroker.broker.jetstream.store.file;
  * Records that were read from files out of order, so that what is asked for again and again, like the values of a key-value store, costs no
  * further read. A stored record never changes, and what is gone is not looked for: nothing has to be taken out when files change.
  *
- * <p>The records lie one behind the other in a ring, which starts small and grows while it is in use; the newest overwrites the oldest, and
- * what is found in its older half is written anew, so that it stays while it is wanted. Shared by the streams of a lane and owned by it.
+ * <p>The records lie one after the other in a ring, which starts small and grows while it is in use; the newest overwrites the oldest, and
+ * what is found in its older half is written again, so that it stays while it is wanted. Shared by the streams of a lane and owned by it.
  */
 public final class ReadCache {
     private static final int CAPACITY_MIN = 256 << 10;
@@ -73,7 +73,7 @@ public final class ReadCache {
         head = 2L * capacity; // an unused slot says 0, which is too far behind
     }
 
-    /** Writes a record behind the newest one, or at the start of the ring if it does not fit before its end; returns its place. */
+    /** Writes a record after the newest one, or at the start of the ring if it does not fit before its end; returns its place. */
     private long append(long asset, byte[] buffer, int start) {
         int length = RecordCodec.length(buffer, start);
         int left = ring.length - offset(head);

@@ -70,7 +70,7 @@ final class RecordCodec {
         return length;
     }
 
-    /** Completes a record without subject and headers whose {@code bodyLength} bytes lie behind its header; returns its length. */
+    /** Completes a record without subject and headers whose {@code bodyLength} bytes lie after its header; returns its length. */
     int encodePlain(byte[] target, int at, byte kind, long sequence, long time, int bodyLength) {
         putSizes(target, at, 0, 0);
         finish(target, at, HEADER + bodyLength, kind, 0, sequence, time);

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.store.file;
 import java.util.zip.CRC32C;
 
 /**
- * Finds the record behind a damaged one. What the damaged one still tells is believed first: its length, then its checksum. Only where its
+ * Finds the record after a damaged one. What the damaged one still tells is believed first: its length, then its checksum. Only where its
  * header means nothing each byte is looked at, and then a message may hold bytes that pass for records: those that truly are have rising
  * sequences, and go on to the end or to the next damage. Used by one thread.
  */
@@ -24,15 +24,15 @@ final class RecordSearch {
     }
 
     /**
-     * Where the damaged record at {@code damaged} ends, with those that are damaged behind it.
+     * Where the damaged record at {@code damaged} ends, with those that are damaged after it.
      *
      * @param last the sequence of the last message before it
      */
-    int behind(int damaged, long last) {
+    int endOfDamage(int damaged, long last) {
         if (RecordCodec.isPlausible(bytes, damaged, length)) {
-            int behind = damaged + RecordCodec.length(bytes, damaged);
-            if (isEndOrRecord(behind)) {
-                return behind;
+            int recordEnd = damaged + RecordCodec.length(bytes, damaged);
+            if (isEndOrRecord(recordEnd)) {
+                return recordEnd;
             }
         }
         if (length - damaged < RecordCodec.HEADER) {
@@ -45,9 +45,9 @@ final class RecordSearch {
         if (byChecksum > 0) {
             return byChecksum;
         }
-        long behind = (long) damaged + RecordCodec.length(bytes, damaged);
-        if (behind < length) {
-            return firstRecord((int) behind, last);
+        long recordEnd = (long) damaged + RecordCodec.length(bytes, damaged);
+        if (recordEnd < length) {
+            return firstRecord((int) recordEnd, last);
         }
         return cut ? length : firstRecord(damaged + 1, last);
     }

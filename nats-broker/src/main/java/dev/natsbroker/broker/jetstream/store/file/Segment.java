@@ -73,7 +73,7 @@ final class Segment {
         return sequence >= first && sequence <= last && !deleted.isSet((int) (sequence - first));
     }
 
-    /** The first live sequence at or behind {@code from}, or 0. */
+    /** The first live sequence at or after {@code from}, or 0. */
     long nextLive(long from) {
         long sequence = first + deleted.nextClear((int) (Math.max(from, first) - first));
         return sequence <= last ? sequence : 0;

@@ -15,8 +15,8 @@ import dev.natsbroker.broker.jetstream.store.SubjectTable;
  * @param offsets where each sequence's record starts, -1 for none
  * @param locals the number of each message's subject
  * @param sizes the accounted size of each message
- * @param subjects the subjects, one behind the other
- * @param starts where each subject starts, and behind the last
+ * @param subjects the subjects, one after the other
+ * @param starts where each subject starts, and after the last
  */
 record SegmentContents(
         long first,

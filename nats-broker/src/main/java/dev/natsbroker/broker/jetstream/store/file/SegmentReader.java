@@ -160,7 +160,7 @@ final class SegmentReader {
         return replaced.length >= bytes && replaced.length <= KEPT_MAX ? replaced : new byte[bytes];
     }
 
-    /** Keeps what was just written for reading; to be called behind {@link #replacement}. */
+    /** Keeps what was just written for reading; to be called after {@link #replacement}. */
     void keep(Segment segment, byte[] written, int start, int length) {
         recent.buffer = written;
         recent.segment = segment;
@@ -180,7 +180,7 @@ final class SegmentReader {
         }
     }
 
-    /** Lets go of all buffers. */
+    /** Releases all buffers. */
     void release() {
         buffer = new byte[0];
         recent.segment = null;

@@ -48,7 +48,7 @@ final class SegmentRest {
         return true;
     }
 
-    /** Puts aside what the newest segment holds behind {@code from}, where its next message is {@code first}. */
+    /** Puts aside what the newest segment holds after {@code from}, where its next message is {@code first}. */
     void keepEnd(DiskFile segment, int from, long first) throws IOException {
         Path aside = core.files.rest(first);
         if (!wanted || disk.exists(aside)) {

@@ -19,7 +19,7 @@ final class SegmentScan {
         /** Deleted sequences, known at the checkpoint with that number. */
         void deletes(SequenceRanges ranges, long number);
 
-        /** The stream went on behind {@code sequence} without storing anything. */
+        /** The stream went on after {@code sequence} without storing anything. */
         void skip(long sequence, long time);
 
         /** Bytes that are no record; {@code sequence} is that of the one record which they were, -1 if there may have been others. */
@@ -70,7 +70,7 @@ final class SegmentScan {
      * Shows everything. What is not readable at the very end is shown as damaged only if {@code complete} says that the file should be
      * intact up to there.
      *
-     * @return the offset behind the last intact record
+     * @return the offset after the last intact record
      */
     int forEach(Visitor visitor, boolean complete) {
         int at = SegmentHeader.SIZE;
@@ -82,7 +82,7 @@ final class SegmentScan {
                 end = at;
                 continue;
             }
-            int next = search.behind(at, last);
+            int next = search.endOfDamage(at, last);
             if (isTornErasure(at, next)) {
                 visitor.torn(at, next - at, RecordCodec.sequence(bytes, at));
             } else if (next < length || complete) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the newest segment: gathers records in the tail, writes the tail to the file when it is full, seals the segment and starts the
- * next. Removals are gathered, too, and written as one record behind them. Owned by the stream's lane.
+ * next. Removals are gathered, too, and written as one record after them. Owned by the stream's lane.
  *
  * <p>A full tail is written up to a multiple of its size in the file: a write that begins and ends within pages costs a quarter more.
  *
@@ -123,7 +123,7 @@ final class SegmentWriter {
     }
 
     /**
-     * Writes a large record that stands behind the tail already, before it is logged: once it is, a full disk must have room for what waits in
+     * Writes a large record that already follows the tail, before it is logged: once it is, a full disk must have room for what waits in
      * memory. Nothing has changed if there is none.
      *
      * @return whether it is so large; {@link #wroteAhead} is to follow when it was appended
@@ -283,7 +283,7 @@ final class SegmentWriter {
         core.tail.startAt(newest.written, newest.written);
     }
 
-    /** Writes a full tail up to its last multiple of the tail's size; the record that goes on behind it stays in the tail as a whole. */
+    /** Writes a full tail up to its last multiple of the tail's size; the record that goes on after it stays in the tail as a whole. */
     private void spill() {
         Segment newest = core.segments.newest();
         Tail tail = core.tail;

@@ -60,7 +60,7 @@ final class Segments {
         list.add(0, segment);
     }
 
-    /** Takes segments out of the list and lets go of what they hold. */
+    /** Takes segments out of the list and releases what they hold. */
     void removeAll(List<Segment> dead) {
         list.removeAll(dead);
         dead.forEach(this::release);

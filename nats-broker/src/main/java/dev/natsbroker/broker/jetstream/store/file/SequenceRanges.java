@@ -91,7 +91,7 @@ final class SequenceRanges {
         return used * VARINT_MAX;
     }
 
-    /** Writes the list, which has to be normalized; returns the position behind it. */
+    /** Writes the list, which has to be normalized; returns the position after it. */
     int encode(byte[] target, int at) {
         long before = 0;
         int position = at;

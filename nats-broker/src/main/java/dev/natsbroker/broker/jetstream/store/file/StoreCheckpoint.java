@@ -127,7 +127,7 @@ final class StoreCheckpoint implements CheckpointWork {
         cleanUp(disk);
     }
 
-    /** Behind the stream: none may ever have passed messages that a loss of power takes back. */
+    /** After the stream: none may ever have passed messages that a loss of power takes back. */
     private void writeConsumers(Disk disk) throws IOException {
         for (NewFile file : consumerFiles) {
             FileFrame.replace(disk, file.path(), file.bytes());

@@ -198,7 +198,7 @@ final class StoreRecovery {
             file.write(ByteBuffer.wrap(header), 0);
             file.force();
         }
-        core.damage.mended("The header of " + path + " was damaged, it is written anew");
+        core.damage.mended("The header of " + path + " was damaged and is rewritten");
     }
 
     /** What the segment's index file says, or null if there is none that fits: it is derived data. */

@@ -48,7 +48,7 @@ final class StreamCore {
         this.writer = new SegmentWriter(this);
     }
 
-    /** Writes what is gathered and lets go of memory. */
+    /** Writes what is gathered and releases memory. */
     void idle() {
         writer.flushIfPossible();
         reader.release();
@@ -86,7 +86,7 @@ final class StreamCore {
         return index;
     }
 
-    /** The first live sequence at or behind {@code from}, or 0. */
+    /** The first live sequence at or after {@code from}, or 0. */
     long nextLive(long from) {
         for (int i = segments.numberOf(from); i < segments.size(); i++) {
             long found = segments.get(i).nextLive(from);
@@ -109,7 +109,7 @@ final class StreamCore {
         return 0;
     }
 
-    /** The first sequence behind a live one that is not live; last + 1 if there is none. */
+    /** The first sequence after a live one that is not live; last + 1 if there is none. */
     long nextGap(long live) {
         long sequence = live;
         for (int i = segments.numberOf(live); i < segments.size(); i++) {

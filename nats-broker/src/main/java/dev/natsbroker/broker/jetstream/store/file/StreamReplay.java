@@ -185,7 +185,7 @@ final class StreamReplay {
         forEachOfRest(new Removing());
         long missing = lacksItsEnd ? MISSING_MAX : missingAtEnd;
         if (missing > 0) {
-            core.damage.report("The journal is damaged: what came behind message " + core.last
+            core.damage.report("The journal is damaged: what came after message " + core.last
                     + " may be lost, and changes since the last checkpoint: deleted messages may be back, and consumers may"
                     + " deliver again what was acknowledged");
         } else if (!hasAppended) {

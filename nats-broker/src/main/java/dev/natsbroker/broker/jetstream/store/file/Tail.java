@@ -37,7 +37,7 @@ final class Tail {
     }
 
     /**
-     * Begins anew, without records.
+     * Starts again, without records.
      *
      * @param start where the next record begins in the file
      * @param written up to where the file is written; the tail is full at the next multiple of its usual size
@@ -58,13 +58,13 @@ final class Tail {
         return end() / usual * usual;
     }
 
-    /** Takes in a record that was put behind the others. */
+    /** Takes in a record that was put after the others. */
     void appended(int recordLength) {
         last = length;
         length += recordLength;
     }
 
-    /** Makes room for {@code more} bytes behind the present ones. */
+    /** Makes room for {@code more} bytes after the present ones. */
     void ensure(long more) {
         long needed = length + more;
         if (needed <= buffer.length) {

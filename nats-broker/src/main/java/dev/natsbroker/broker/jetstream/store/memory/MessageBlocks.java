@@ -134,7 +134,7 @@ final class MessageBlocks {
         Arrays.fill(bytes, at + HEADER, at + size(bytes, at), (byte) 0);
     }
 
-    /** Lets go of a message that {@link Places} knows no more; others may move meanwhile. */
+    /** Releases a message that {@link Places} knows no more; others may move meanwhile. */
     void remove(long place) {
         Block block = block(place);
         block.live -= size(block.bytes, (int) place);
@@ -146,7 +146,7 @@ final class MessageBlocks {
         return heldBytes;
     }
 
-    /** Lets go of all messages. */
+    /** Releases all messages. */
     void clear() {
         blocks = new Block[2];
         blockCount = 0;

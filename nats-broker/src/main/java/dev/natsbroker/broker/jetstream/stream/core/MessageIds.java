@@ -168,9 +168,9 @@ public final class MessageIds {
     private void readMessages(long from, long to) {
         StreamStore store = stream.store();
         StoredMessage message = new StoredMessage();
-        long behind = to + 1;
+        long end = to + 1;
         for (long sequence = store.nextMatching(SubjectFilter.ALL, from);
-                sequence > 0 && sequence < behind;
+                sequence > 0 && sequence < end;
                 sequence = store.nextMatching(SubjectFilter.ALL, sequence + 1)) {
             if (store.read(sequence, message)) {
                 byte[] id = idOf(message);

@@ -19,7 +19,7 @@ public final class MessageTimes {
     /** Clocks of two servers differ by less. */
     private static final long AHEAD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Messages from one future are told apart no finer than this part of the stream's max age, or than an hour. */
+    /** Messages from one future are distinguished no finer than this part of the stream's max age, or than an hour. */
     private static final int GROUPS = 32;
 
     private static final long GROUP_NANOS = TimeUnit.HOURS.toNanos(1);

@@ -44,7 +44,7 @@ public final class HeldGet {
         return OVERHEAD_BYTES + bytes.length;
     }
 
-    /** Answers from the store as it is now. If the store throws, the client is told to ask again: a part of a batch may have been sent. */
+    /** Answers from the store as it is now. If the store throws, the client is asked to retry: a part of a batch may have been sent. */
     public void answer() {
         int body = subjectLength + replyLength;
         Message request = new Message();

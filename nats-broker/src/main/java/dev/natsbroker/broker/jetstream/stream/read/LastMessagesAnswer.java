@@ -31,7 +31,7 @@ final class LastMessagesAnswer implements DirectGetBatch.Answer {
     private final long[] sequences = new long[RESULTS_MAX];
     private int count;
     private boolean isTooMany;
-    /** Subjects whose last message is behind the bound: they are looked at again. */
+    /** Subjects whose last message is after the bound: they are looked at again. */
     private final Deque<byte[]> later = new ArrayDeque<>();
 
     /** What was sent or not, rising, before a message turned out to be damaged; its subject has another last message since. */
@@ -61,8 +61,8 @@ final class LastMessagesAnswer implements DirectGetBatch.Answer {
     private long upTo(long end) {
         var time = request.upToTime();
         if (time != null) {
-            long behind = store.firstAtOrAfter(DirectGet.nanos(time));
-            return behind <= store.firstSequence() ? 0 : behind - 1;
+            long firstExcluded = store.firstAtOrAfter(DirectGet.nanos(time));
+            return firstExcluded <= store.firstSequence() ? 0 : firstExcluded - 1;
         }
         return request.upToSequence() == 0 ? end : request.upToSequence();
     }

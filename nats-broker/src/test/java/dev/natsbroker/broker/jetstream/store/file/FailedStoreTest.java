@@ -86,7 +86,7 @@ class FailedStoreTest {
         assertThat(rig.crashAndOpen().lastSequence()).isEqualTo(1);
     }
 
-    /** A file that is written as a whole is written anew; nothing relies on the one that was lost. */
+    /** A file that is written as a whole is written again; nothing relies on the one that was lost. */
     @Test
     void shouldTryAgainWhenOnlyTheForceOfANewFileTellsThatThereIsNoRoom() {
         append();

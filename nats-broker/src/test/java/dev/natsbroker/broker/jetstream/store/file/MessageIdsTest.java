@@ -94,7 +94,7 @@ class MessageIdsTest {
         assertThat(files()).containsExactly("0.1.ids", "1.1.ids");
         append("last");
         rig.checkpoint(store);
-        assertThat(files()).as("only what grows is written anew").containsExactly("0.1.ids", "1.2.ids");
+        assertThat(files()).as("only what grows is written again").containsExactly("0.1.ids", "1.2.ids");
 
         store = rig.crashAndOpen();
         assertThat(ids(store)).hasSize(many + 1).endsWith((many + 1) + "@" + (many + 1) * 10 + " last");
@@ -117,7 +117,7 @@ class MessageIdsTest {
         Path folder = FileStoreRig.DIRECTORY.resolve("msgs");
         byte[] stale =
                 new IdFiles.NewPart(folder, FileStoreRig.ASSET, tableOf("b", 2).entries(0, 9)).encode();
-        FileFrame.replace(rig.disk, folder.resolve("0.2.ids"), stale); // the checkpoint behind it was not finished
+        FileFrame.replace(rig.disk, folder.resolve("0.2.ids"), stale); // the checkpoint after it was not finished
         rig.disk.syncDirectory(folder);
 
         store = rig.crashAndOpen();

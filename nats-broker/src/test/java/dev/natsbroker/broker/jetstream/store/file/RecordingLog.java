@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A journal in memory that never loses anything, and replays what came behind a position. */
+/** A journal in memory that never loses anything, and replays what came after a position. */
 final class RecordingLog implements CommandLog {
     record Entry(long asset, byte type, byte[] bytes, long position) {}
 
@@ -40,7 +40,7 @@ final class RecordingLog implements CommandLog {
         entries.removeIf(entry -> entry.position() <= upTo);
     }
 
-    /** Forgets what came behind a position, as if it had never been durable. */
+    /** Forgets what came after a position, as if it had never been durable. */
     void forgetBehind(long last) {
         entries.removeIf(entry -> entry.position() > last);
         position = last;
