@@ -40,7 +40,7 @@ public record EngineOptions(int eventLoops, Transport transport) {
         AUTO,
         /** Linux epoll. */
         EPOLL,
-        /** Linux io_uring. */
+        /** Linux io_uring. Not supported: a broker rejects options that select it. */
         IO_URING,
         /** The portable one of the JDK. */
         NIO
