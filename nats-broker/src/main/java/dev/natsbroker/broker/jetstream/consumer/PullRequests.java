@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pull requests of one consumer: takes them, finds the one that gets the next message, and ends them with the status lines of spec
- * 5.6. Owned by the lane.
+ * The pull requests of one consumer: takes them, finds the one that gets the next message, and ends them with a status line: 404 if
+ * there are no messages, 408 on expiry, 409 at a limit or a conflict. Owned by the lane.
  */
 final class PullRequests {
     private static final long FULL_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);

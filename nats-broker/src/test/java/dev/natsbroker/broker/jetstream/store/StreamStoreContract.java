@@ -25,7 +25,7 @@ public abstract class StreamStoreContract {
     /** An empty store that nothing was ever stored in. */
     protected abstract StreamStore newStore();
 
-    /** Whether headers cost this and payloads that: the accounted size by the spec. */
+    /** The bytes that a message counts for in the stream's state and limits: its parts plus the store's overhead. */
     protected abstract long expectedSize(int subjectLength, int headersLength, int payloadLength);
 
     /** The store after it was closed and opened again; a store that lives in memory only gives itself back. */

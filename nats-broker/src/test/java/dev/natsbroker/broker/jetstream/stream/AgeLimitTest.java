@@ -7,7 +7,7 @@ import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Spec 3.10: age, TTLs of messages, delete markers. */
+/** Messages expire by the stream's max age or their own TTL, and may leave a delete marker. */
 class AgeLimitTest {
     private static final long SECOND = 1_000_000_000L;
 

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Spec 3.6: what acknowledgements do to streams with interest and work-queue retention. */
+/** With interest or work-queue retention, a message is removed once its consumers have acknowledged it. */
 class InterestRetentionTest {
     /** A consumer that needs what matches and is not acknowledged. */
     private static final class TestConsumer implements StreamListener {

@@ -10,7 +10,7 @@ import dev.natsbroker.broker.jetstream.stream.LaneFixture.Received;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Spec 3.6 and 3.7: what gives way at a limit, and what is published again. */
+/** At a limit the discard policy removes old messages or rejects new ones; stored messages may be republished. */
 class LimitsTest {
     private static final String FULL = "\"code\":503,\"err_code\":10077,\"description\":\"maximum ";
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Spec 4.1 to 4.3: what a publisher hears. */
+/** A publisher gets an acknowledgement with the sequence, or the error of the first check that fails. */
 class PublishTest {
     private static String error(int code, int errCode, String description) {
         return "{\"error\":{\"code\":" + code + ",\"err_code\":" + errCode + ",\"description\":\"" + description

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Spec 6.1, 6.3, 6.4 and 3.5. */
+/** Getting and deleting messages, purging and updating a stream. */
 class StreamOperationsTest {
     private static void run(StreamFixture s, Consumer<StreamOperations> operation) {
         s.lane().run(() -> operation.accept(s.stream().operations()));

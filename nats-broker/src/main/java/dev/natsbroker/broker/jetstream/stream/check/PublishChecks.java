@@ -23,8 +23,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a message may be stored: the checks of a single server in the order of spec 4.3. Changes nothing but the message's
- * own findings. Owned by the lane.
+ * Decides whether a message may be stored. The first check that fails gives the answer: record size, sealed stream, message and header
+ * size, expectations, duplicate, last id and roll-up, counter, limits. Changes nothing but the message's own findings. Owned by the lane.
  */
 public final class PublishChecks {
     /** What is to be done with a message. */

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Spec 6.2: all forms of DIRECT.GET. */
+/** All forms of DIRECT.GET. */
 class DirectGetTest {
     private static final String GET = "$JS.API.DIRECT.GET.S";
 
