@@ -26,7 +26,7 @@ final class AccountOnLane implements StreamHost {
     private static final byte[] SID = {'0'};
 
     private final Account account;
-    private final JetStreamLane lane;
+    private final LaneResources lane;
     private final ServerNames server;
     private final LimitOptions limits;
     private final AccountResources resources;
@@ -38,7 +38,7 @@ final class AccountOnLane implements StreamHost {
 
     AccountOnLane(
             Account account,
-            JetStreamLane lane,
+            LaneResources lane,
             ServerNames server,
             LimitOptions limits,
             AccountResources resources,

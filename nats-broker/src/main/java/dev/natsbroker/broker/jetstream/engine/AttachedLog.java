@@ -11,10 +11,10 @@ public final class AttachedLog {
     private static final long UNWRITTEN_BYTES_MAX = 4 << 20;
 
     private final LaneStores stores;
-    private final JetStreamLane lane;
+    private final LaneResources lane;
     private final LaneLog log;
 
-    AttachedLog(LaneStores stores, JetStreamLane lane, LaneLog log, SharedLog opened) {
+    AttachedLog(LaneStores stores, LaneResources lane, LaneLog log, SharedLog opened) {
         this.stores = stores;
         this.lane = lane;
         this.log = log;

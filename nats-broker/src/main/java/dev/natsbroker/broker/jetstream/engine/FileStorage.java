@@ -6,7 +6,7 @@ import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.DurableState;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
-import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
+import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.List;
 
@@ -17,9 +17,9 @@ import java.util.List;
  * @param log the log that the store writes to
  * @param store the messages and consumers
  */
-record FileStorage(JetStreamLane lane, LaneLog log, FileStreamStore store) implements StreamStorage {
+record FileStorage(LaneResources lane, LaneLog log, FileStreamStore store) implements StreamStorage {
     @Override
-    public StreamLane shared() {
+    public StreamServices shared() {
         return log.shared();
     }
 

@@ -82,7 +82,7 @@ public final class JetStream {
     private final StorageUsage usage;
     private final MessageHeap heap;
     private final StoreRoot root;
-    private final List<JetStreamLane> lanes;
+    private final List<LaneResources> lanes;
     private final LaneStores stores;
     private final Map<String, JetStreamAccount> accounts = new ConcurrentHashMap<>();
     private final UnusedStreams unused = new UnusedStreams();
@@ -169,7 +169,7 @@ public final class JetStream {
         }
         unreadable = List.copyOf(recovery.unreadable());
         recovery.recovered().forEach(unused::add);
-        for (JetStreamLane lane : lanes) {
+        for (LaneResources lane : lanes) {
             LaneLog local = lane.local();
             SharedLog opened = logs.open(lane.number(), recovery.startPosition(), lane, local);
             local.onLost(() -> setup.control().execute(() -> restart(lane.number())));
@@ -181,10 +181,10 @@ public final class JetStream {
     }
 
     /** The folders of all stored streams, with the lanes that they will live on. */
-    private Map<Path, JetStreamLane> streamsOnLanes() throws IOException {
-        Map<Path, JetStreamLane> directories = new LinkedHashMap<>();
+    private Map<Path, LaneResources> streamsOnLanes() throws IOException {
+        Map<Path, LaneResources> directories = new LinkedHashMap<>();
         for (Path directory : root.streams()) {
-            JetStreamLane lane = stores.leastLoaded();
+            LaneResources lane = stores.leastLoaded();
             lane.streams().incrementAndGet();
             directories.put(directory, lane);
         }
@@ -213,7 +213,7 @@ public final class JetStream {
     }
 
     /** Has stores release memory that nobody uses, again and again. Called on the lane. */
-    private void tick(JetStreamLane lane) {
+    private void tick(LaneResources lane) {
         lane.lane().timers().after(TICK_NANOS, () -> tick(lane));
         stores.placed().forEach((stream, storage) -> {
             if (storage.lane() == lane) {
@@ -223,7 +223,7 @@ public final class JetStream {
     }
 
     /** Notifies the streams when the wall clock was set. Called on the lane. */
-    private void watch(JetStreamLane lane, ClockWatch clock) {
+    private void watch(LaneResources lane, ClockWatch clock) {
         lane.lane().timers().after(WATCH_NANOS, () -> watch(lane, clock));
         if (clock.movedNanos() != 0) {
             stores.placedOn(lane).forEach(stream -> lane.lane().runSafely(stream::clockSet));
@@ -297,7 +297,7 @@ public final class JetStream {
 
     /** All lanes, that of the API last: for those who wait until everything that was begun is done. */
     public List<Lane> lanes() {
-        List<Lane> all = new ArrayList<>(lanes.stream().map(JetStreamLane::lane).toList());
+        List<Lane> all = new ArrayList<>(lanes.stream().map(LaneResources::lane).toList());
         all.add(setup.control());
         return all;
     }
@@ -381,7 +381,7 @@ public final class JetStream {
 
     private CompletableFuture<Void> closeAll() {
         List<CompletableFuture<?>> closing = new ArrayList<>();
-        for (JetStreamLane lane : lanes) {
+        for (LaneResources lane : lanes) {
             CompletableFuture<Void> closed = new CompletableFuture<>();
             closing.add(closed);
             lane.lane().execute(() -> close(lane, closed));
@@ -389,7 +389,7 @@ public final class JetStream {
         return CompletableFuture.allOf(closing.toArray(CompletableFuture[]::new));
     }
 
-    private void close(JetStreamLane lane, CompletableFuture<Void> closed) {
+    private void close(LaneResources lane, CompletableFuture<Void> closed) {
         List<Stream> streams = stores.placedOn(lane);
         streams.sort(Comparator.comparing(
                 stream -> stream.host().account() + ' ' + stream.config().name()));

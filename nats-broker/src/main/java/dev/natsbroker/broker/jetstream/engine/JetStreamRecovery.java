@@ -27,7 +27,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class JetStreamRecovery {
     /** A stream that was found, on the lane that it will live on. */
-    record Recovered(Path directory, FileStreamStore store, StreamDefinition definition, JetStreamLane lane) {
+    record Recovered(Path directory, FileStreamStore store, StreamDefinition definition, LaneResources lane) {
         /** The journal may hold a later configuration. */
         Recovered withReplayedDefinition() {
             return new Recovered(directory, store, StreamDefinition.fromBytes(store.meta()), lane);
@@ -41,7 +41,7 @@ final class JetStreamRecovery {
 
     /** Finds the folders of streams, with the lanes that they will live on. */
     interface Streams {
-        Map<Path, JetStreamLane> find() throws IOException;
+        Map<Path, LaneResources> find() throws IOException;
     }
 
     private final StoreRoot root;
@@ -97,7 +97,7 @@ final class JetStreamRecovery {
         startPosition = logs.startPosition();
     }
 
-    private void openAll(Map<Path, JetStreamLane> directories, boolean logsAreWhole) throws IOException {
+    private void openAll(Map<Path, LaneResources> directories, boolean logsAreWhole) throws IOException {
         List<CompletableFuture<?>> opening = new ArrayList<>();
         directories.forEach((directory, lane) ->
                 opening.add(CompletableFuture.runAsync(() -> open(directory, lane, logsAreWhole), workers)));
@@ -111,7 +111,7 @@ final class JetStreamRecovery {
         }
     }
 
-    private void open(Path directory, JetStreamLane lane, boolean logsAreWhole) {
+    private void open(Path directory, LaneResources lane, boolean logsAreWhole) {
         try {
             FileStreamStore store = FileStreamStore.open(
                     stores.fileContext(lane.local()), directory, ConsumerStates.USUAL, logsAreWhole);

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.engine;
 import dev.natsbroker.broker.account.AccountPublishers;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.jetstream.stream.core.CommitQueue;
-import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
+import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.LaneFailures;
 import dev.natsbroker.broker.lane.LaneHost;
@@ -55,14 +55,14 @@ public record LaneFactory(
         this(options, hosts, publishers, clock, random, log, interceptor, new MemoryWatch(clock));
     }
 
-    List<JetStreamLane> lanes() {
-        List<JetStreamLane> lanes = new ArrayList<>();
+    List<LaneResources> lanes() {
+        List<LaneResources> lanes = new ArrayList<>();
         for (int i = 0; i < publishers.size(); i++) {
             Lane lane = options.lanes() > 0 ? lane("nats-js-" + i) : hosted("nats-js-" + i, hosts.get(i));
             RandomGenerator own = RandomGeneratorFactory.of("L64X128MixRandom").create(random.nextLong());
-            StreamLane shared = new StreamLane(lane, intake(lane), commitsOf(lane), clock, own, log);
+            StreamServices shared = new StreamServices(lane, intake(lane), commitsOf(lane), clock, own, log);
             LaneLog local = new LaneLog(i, shared.withCommits(commitsOf(lane)), log);
-            lanes.add(new JetStreamLane(i, shared, local, publishers.get(i)));
+            lanes.add(new LaneResources(i, shared, local, publishers.get(i)));
         }
         return lanes;
     }

@@ -11,7 +11,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.store.file.ReadCache;
 import dev.natsbroker.broker.jetstream.store.file.UnwrittenTails;
 import dev.natsbroker.broker.jetstream.stream.core.CommitQueue;
-import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
+import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.runtime.ServerLog;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LaneLog implements LogListener {
     private final int lane;
-    private final StreamLane shared;
+    private final StreamServices shared;
     private final ServerLog serverLog;
     private volatile LateLog current = new LateLog();
     private volatile boolean available = true;
@@ -36,14 +36,14 @@ final class LaneLog implements LogListener {
      * @param lane the number of the lane, for messages
      * @param shared what the streams of this log share, with a queue of their own
      */
-    LaneLog(int lane, StreamLane shared, ServerLog serverLog) {
+    LaneLog(int lane, StreamServices shared, ServerLog serverLog) {
         this.lane = lane;
         this.shared = shared;
         this.serverLog = serverLog;
     }
 
     /** What the streams of this log share. */
-    StreamLane shared() {
+    StreamServices shared() {
         return shared;
     }
 

@@ -41,7 +41,7 @@ final class LaneStores implements StreamStores {
     /** The servers of a stream on a server that stands alone. */
     static final Supplier<@Nullable ClusterInfo> NO_CLUSTER = () -> null;
 
-    private final List<JetStreamLane> lanes;
+    private final List<LaneResources> lanes;
     private final StoreRoot root;
     private final Disk disk;
     private final Executor background;
@@ -54,7 +54,7 @@ final class LaneStores implements StreamStores {
     private final Map<Stream, StreamStorage> placed = new ConcurrentHashMap<>();
 
     LaneStores(
-            List<JetStreamLane> lanes,
+            List<LaneResources> lanes,
             StoreRoot root,
             Disk disk,
             Executor background,
@@ -85,19 +85,19 @@ final class LaneStores implements StreamStores {
     }
 
     /** The lane with the fewest streams. */
-    JetStreamLane leastLoaded() {
+    LaneResources leastLoaded() {
         return leastLoaded(lanes);
     }
 
-    private static JetStreamLane leastLoaded(List<JetStreamLane> some) {
+    private static LaneResources leastLoaded(List<LaneResources> some) {
         return some.stream()
                 .min(Comparator.comparingInt(lane -> lane.streams().get()))
                 .orElseThrow();
     }
 
     /** The same for a new file stream; if no log takes streams, the choice does not matter. */
-    private JetStreamLane leastLoadedForFiles() {
-        List<JetStreamLane> able =
+    private LaneResources leastLoadedForFiles() {
+        List<LaneResources> able =
                 lanes.stream().filter(lane -> lane.local().takesStreams()).toList();
         return leastLoaded(able.isEmpty() ? lanes : able);
     }
@@ -111,7 +111,7 @@ final class LaneStores implements StreamStores {
     /** Makes the store of a new stream; {@code use} gets it on its lane. */
     <T> CompletableFuture<T> create(StreamDefinition definition, Function<StreamStorage, T> use) {
         boolean memory = definition.config().storage() == StorageType.MEMORY;
-        JetStreamLane lane = memory ? leastLoaded() : leastLoadedForFiles();
+        LaneResources lane = memory ? leastLoaded() : leastLoadedForFiles();
         lane.streams().incrementAndGet();
         CompletableFuture<StreamStorage> storage = memory
                 ? CompletableFuture.completedFuture(
@@ -125,7 +125,7 @@ final class LaneStores implements StreamStores {
                 });
     }
 
-    private StreamStorage createFiles(JetStreamLane lane, StreamDefinition definition) {
+    private StreamStorage createFiles(LaneResources lane, StreamDefinition definition) {
         String account = definition.account();
         StreamConfig config = definition.config();
         LaneLog log = lane.local();
@@ -216,7 +216,7 @@ final class LaneStores implements StreamStores {
     }
 
     /** The streams on {@code lane}. */
-    List<Stream> placedOn(JetStreamLane lane) {
+    List<Stream> placedOn(LaneResources lane) {
         List<Stream> streams = new ArrayList<>();
         placed.forEach((stream, storage) -> {
             if (storage.lane() == lane) {

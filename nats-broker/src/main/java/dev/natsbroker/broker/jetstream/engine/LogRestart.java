@@ -40,7 +40,7 @@ final class LogRestart {
      * @param directories the folders of both
      */
     private record Scope(
-            List<Place> places, List<JetStreamRecovery.Recovered> unused, Map<Path, JetStreamLane> directories) {
+            List<Place> places, List<JetStreamRecovery.Recovered> unused, Map<Path, LaneResources> directories) {
         @Nullable
         Place placeOf(JetStreamRecovery.Recovered stream) {
             for (Place place : places) {
@@ -96,7 +96,7 @@ final class LogRestart {
      * @param accounts all accounts that have JetStream
      * @return completes when the streams are served again; fails if they cannot be recovered: they reject every change then
      */
-    CompletableFuture<Void> run(JetStreamLane lane, Collection<JetStreamAccount> accounts) {
+    CompletableFuture<Void> run(LaneResources lane, Collection<JetStreamAccount> accounts) {
         control.requireCurrent();
         lane.local().suspend();
         accounts.forEach(account -> account.restores().abortAll(lane.local()));
@@ -112,7 +112,7 @@ final class LogRestart {
                 .whenCompleteAsync((done, failure) -> end(lane, scope, failure), control);
     }
 
-    private Scope scopeOf(JetStreamLane lane, Collection<JetStreamAccount> accounts) {
+    private Scope scopeOf(LaneResources lane, Collection<JetStreamAccount> accounts) {
         Scope scope = new Scope(new ArrayList<>(), unused.on(lane), new LinkedHashMap<>());
         scope.unused.forEach(each -> scope.directories.put(each.directory(), lane));
         for (JetStreamAccount account : accounts) {
@@ -131,7 +131,7 @@ final class LogRestart {
         return scope;
     }
 
-    private CompletableFuture<Void> stop(JetStreamLane lane, Scope scope) {
+    private CompletableFuture<Void> stop(LaneResources lane, Scope scope) {
         CompletableFuture<Void> closed = new CompletableFuture<>();
         lane.lane().execute(() -> {
             scope.places.forEach(place -> lane.lane().runSafely(place.consumers::discard));
@@ -148,7 +148,7 @@ final class LogRestart {
     }
 
     /** Called in the background; waits for the device. */
-    private Recovery recover(JetStreamLane lane, Scope scope) {
+    private Recovery recover(LaneResources lane, Scope scope) {
         JetStreamRecovery recovery =
                 new JetStreamRecovery(root, logs.recovery(lane.number()), stores, laneCount, background, log);
         try {
@@ -163,7 +163,7 @@ final class LogRestart {
         }
     }
 
-    private CompletableFuture<Void> resume(JetStreamLane lane, Scope scope, Recovery recovery) {
+    private CompletableFuture<Void> resume(LaneResources lane, Scope scope, Recovery recovery) {
         CompletableFuture<Void> done = lane.lane().ask(() -> {
             lane.local().opened(recovery.log, unwrittenMax);
             return null;
@@ -184,7 +184,7 @@ final class LogRestart {
     }
 
     /** If the streams cannot be recovered, their infos are still served, but they take no messages and changes. */
-    private void end(JetStreamLane lane, Scope scope, @Nullable Throwable failure) {
+    private void end(LaneResources lane, Scope scope, @Nullable Throwable failure) {
         if (failure == null) {
             return;
         }

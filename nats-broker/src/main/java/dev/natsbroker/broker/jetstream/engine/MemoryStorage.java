@@ -4,29 +4,29 @@ import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.DurableState;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
-import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
+import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.runtime.ServerLog;
 
 /** A stream in memory: nothing of it outlives the server. */
 final class MemoryStorage implements StreamStorage {
 
-    private final JetStreamLane lane;
+    private final LaneResources lane;
     private final StreamStore store;
     private StreamDefinition definition;
 
-    MemoryStorage(JetStreamLane lane, StreamStore store, StreamDefinition definition) {
+    MemoryStorage(LaneResources lane, StreamStore store, StreamDefinition definition) {
         this.lane = lane;
         this.store = store;
         this.definition = definition;
     }
 
     @Override
-    public JetStreamLane lane() {
+    public LaneResources lane() {
         return lane;
     }
 
     @Override
-    public StreamLane shared() {
+    public StreamServices shared() {
         return lane.shared();
     }
 

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.engine;
 import dev.natsbroker.broker.jetstream.journal.CommandLog;
 import dev.natsbroker.broker.jetstream.journal.SharedLog;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreContext;
-import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
+import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.lane.Lane;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,7 +15,7 @@ public final class StreamHosting {
 
     private final JetStream.Setup setup;
     private final LaneStores stores;
-    private final List<JetStreamLane> lanes;
+    private final List<LaneResources> lanes;
     private final List<JetStreamRecovery.Recovered> stored;
     private final Path directory;
     private final AtomicInteger turn = new AtomicInteger();
@@ -23,7 +23,7 @@ public final class StreamHosting {
     StreamHosting(
             JetStream.Setup setup,
             LaneStores stores,
-            List<JetStreamLane> lanes,
+            List<LaneResources> lanes,
             List<JetStreamRecovery.Recovered> stored,
             Path directory) {
         this.setup = setup;
@@ -50,9 +50,9 @@ public final class StreamHosting {
 
     /** Has {@code lane}, on which this is called, commit {@code log} at the end of each batch. */
     public AttachedLog attach(Lane lane, SharedLog log) {
-        JetStreamLane host =
+        LaneResources host =
                 lanes.stream().filter(each -> each.lane() == lane).findFirst().orElseThrow();
-        StreamLane shared = host.shared().withCommits(setup.laneFactory().commitsOf(lane));
+        StreamServices shared = host.shared().withCommits(setup.laneFactory().commitsOf(lane));
         return new AttachedLog(stores, host, new LaneLog(host.number(), shared, setup.log()), log);
     }
 

@@ -33,7 +33,7 @@ final class StreamResumption {
 
     private Resumed start(JetStreamAccount account, JetStreamRecovery.Recovered recovered) {
         StreamDefinition definition = recovered.definition();
-        JetStreamLane lane = recovered.lane();
+        LaneResources lane = recovered.lane();
         FileStorage storage = new FileStorage(lane, lane.local(), recovered.store());
         Stream stream = stores.place(storage, account, definition, LaneStores.NO_CLUSTER);
         List<ConsumerEntry> consumers = new ArrayList<>();

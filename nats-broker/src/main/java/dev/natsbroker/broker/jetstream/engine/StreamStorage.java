@@ -4,17 +4,17 @@ import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.DurableState;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
-import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
+import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.List;
 
 /** Where a stream lives: its store, and the lane and log it shares with others. Called on that lane, except for {@link #lane}. */
 interface StreamStorage {
     /** The stream's lane. */
-    JetStreamLane lane();
+    LaneResources lane();
 
     /** What the stream shares with others. */
-    StreamLane shared();
+    StreamServices shared();
 
     /** The messages. */
     StreamStore store();

@@ -26,7 +26,7 @@ final class UnusedStreams {
     }
 
     /** The streams on a lane. */
-    List<JetStreamRecovery.Recovered> on(JetStreamLane lane) {
+    List<JetStreamRecovery.Recovered> on(LaneResources lane) {
         return byAccount.values().stream()
                 .flatMap(List::stream)
                 .filter(stream -> stream.lane() == lane)

@@ -69,7 +69,7 @@ public final class Journal implements SharedLog {
 
     record Setup(
             JournalOptions options,
-            JournalLane lane,
+            JournalExecutor lane,
             SyncExecutor sync,
             LogListener listener,
             RoomReserve reserve,
@@ -89,7 +89,7 @@ public final class Journal implements SharedLog {
             Path directory,
             long startPosition,
             JournalOptions options,
-            JournalLane lane,
+            JournalExecutor lane,
             SyncExecutor sync,
             LogListener listener,
             RoomReserve reserve)

@@ -10,7 +10,7 @@ interface JournalCore {
         return setup().options();
     }
 
-    default JournalLane lane() {
+    default JournalExecutor lane() {
         return setup().lane();
     }
 

@@ -15,5 +15,5 @@ public interface LogSource {
      *
      * @param startPosition what {@link LogRecovery#startPosition} says
      */
-    SharedLog open(int lane, long startPosition, JournalLane owner, LogListener listener) throws IOException;
+    SharedLog open(int lane, long startPosition, JournalExecutor owner, LogListener listener) throws IOException;
 }

@@ -4,16 +4,16 @@ import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.ReadableStream;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
-import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
+import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 
 /** What a running stream and a replica that only reads have in common. Owned by the lane; any thread may ask for the configuration. */
 abstract class HostedStream implements ReadableStream {
-    final StreamLane lane;
+    final StreamServices lane;
     final StreamHost host;
     final StreamStore store;
     volatile StreamConfig config;
 
-    HostedStream(StreamLane lane, StreamHost host, StreamConfig config, StreamStore store) {
+    HostedStream(StreamServices lane, StreamHost host, StreamConfig config, StreamStore store) {
         this.lane = lane;
         this.host = host;
         this.config = config;
@@ -21,7 +21,7 @@ abstract class HostedStream implements ReadableStream {
     }
 
     @Override
-    public StreamLane lane() {
+    public StreamServices lane() {
         return lane;
     }
 

@@ -4,7 +4,7 @@ import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
-import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
+import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.jetstream.stream.read.HeldGet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -18,7 +18,7 @@ public final class ReplicaReader extends HostedStream {
 
     /** A reader that gives each request to {@code holder}, which decides when the store is recent enough for it. */
     public ReplicaReader(
-            StreamLane lane,
+            StreamServices lane,
             StreamHost host,
             StreamConfig config,
             StreamStore store,

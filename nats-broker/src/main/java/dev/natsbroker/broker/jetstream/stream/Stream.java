@@ -14,7 +14,7 @@ import dev.natsbroker.broker.jetstream.stream.core.MessageTimes;
 import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
-import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
+import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.jetstream.stream.core.StreamListener;
 import dev.natsbroker.broker.jetstream.stream.core.StreamPurges;
 import dev.natsbroker.broker.jetstream.stream.core.UsageReport;
@@ -66,7 +66,7 @@ public final class Stream extends HostedStream implements StreamContext, LaneRec
     private Phase phase = Phase.NEW;
 
     /** A stream over {@code store}; takes nothing before {@link #start}. */
-    public Stream(StreamLane lane, StreamHost host, StreamConfig config, Instant created, StreamStore store) {
+    public Stream(StreamServices lane, StreamHost host, StreamConfig config, Instant created, StreamStore store) {
         super(lane, host, config, store);
         this.created = created;
         this.times = new MessageTimes(this);

@@ -11,7 +11,7 @@ import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.stream.LaneFixture.Inbox;
 import dev.natsbroker.broker.jetstream.stream.LaneFixture.Received;
 import dev.natsbroker.broker.jetstream.stream.core.CommitQueue;
-import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
+import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.LaneIntake;
 import dev.natsbroker.broker.message.DeliveryBatch;
@@ -112,7 +112,7 @@ final class ApiFixture implements AutoCloseable {
         return account;
     }
 
-    private TestLane laneOf(StreamLane lane) {
+    private TestLane laneOf(StreamServices lane) {
         return lanes.stream().filter(one -> one.shared == lane).findFirst().orElseThrow();
     }
 
@@ -227,13 +227,13 @@ final class ApiFixture implements AutoCloseable {
         private final Lane lane;
         private final LaneIntake intake;
         private final Router router;
-        private final StreamLane shared;
+        private final StreamServices shared;
 
         TestLane(String name, int index) {
             lane = Lane.start(name, clock, failure -> failures.add(failure.toString()));
             intake = new LaneIntake(lane, 100_000, 128L << 20, (receiver, failure) -> failures.add(failure.toString()));
             router = new Router(new DeliveryBatch(index, () -> {}), new Random(index));
-            shared = new StreamLane(
+            shared = new StreamServices(
                     lane,
                     intake,
                     new CommitQueue(failure -> failures.add(failure.toString())),

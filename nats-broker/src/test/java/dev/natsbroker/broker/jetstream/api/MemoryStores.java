@@ -9,7 +9,7 @@ import dev.natsbroker.broker.jetstream.store.DurableState;
 import dev.natsbroker.broker.jetstream.store.memory.MemoryStreamStore;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
-import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
+import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,18 +17,18 @@ import java.util.function.BiFunction;
 
 /** Stores that keep everything in memory, whatever the configuration says. Lanes take turns. */
 final class MemoryStores implements StreamStores {
-    private final List<StreamLane> lanes;
-    private final BiFunction<StreamLane, JetStreamAccount, StreamHost> hosts;
+    private final List<StreamServices> lanes;
+    private final BiFunction<StreamServices, JetStreamAccount, StreamHost> hosts;
     private int next;
 
-    MemoryStores(List<StreamLane> lanes, BiFunction<StreamLane, JetStreamAccount, StreamHost> hosts) {
+    MemoryStores(List<StreamServices> lanes, BiFunction<StreamServices, JetStreamAccount, StreamHost> hosts) {
         this.lanes = lanes;
         this.hosts = hosts;
     }
 
     @Override
     public CompletableFuture<Stream> open(JetStreamAccount account, StreamConfig config, Instant created) {
-        StreamLane lane = lanes.get(next++ % lanes.size());
+        StreamServices lane = lanes.get(next++ % lanes.size());
         return lane.lane()
                 .ask(() -> new Stream(lane, hosts.apply(lane, account), config, created, new MemoryStreamStore(next)));
     }

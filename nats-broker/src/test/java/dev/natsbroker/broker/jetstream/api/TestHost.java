@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.api;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
-import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
+import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
@@ -18,11 +18,11 @@ final class TestHost implements StreamHost {
     private final @Nullable String domain;
     private final JetStreamAccount account;
     private final Account core;
-    private final StreamLane lane;
+    private final StreamServices lane;
     private final Publisher publisher;
     private final OutboundMessage outbound = new OutboundMessage();
 
-    TestHost(@Nullable String domain, JetStreamAccount account, Account core, Router router, StreamLane lane) {
+    TestHost(@Nullable String domain, JetStreamAccount account, Account core, Router router, StreamServices lane) {
         this.domain = domain;
         this.account = account;
         this.core = core;

@@ -59,14 +59,14 @@ public final class MemoryLogs implements LogSource {
     }
 
     @Override
-    public SharedLog open(int lane, long startPosition, JournalLane owner, LogListener listener) {
+    public SharedLog open(int lane, long startPosition, JournalExecutor owner, LogListener listener) {
         MemoryLog log = new MemoryLog(startPosition, owner, listener);
         logs.put(lane, log);
         return log;
     }
 
     private final class MemoryLog implements SharedLog {
-        private final JournalLane owner;
+        private final JournalExecutor owner;
         private final LogListener listener;
         private final List<Entry> entries = new ArrayList<>();
         private long position;
@@ -75,7 +75,7 @@ public final class MemoryLogs implements LogSource {
         private boolean held;
         private boolean ended;
 
-        MemoryLog(long start, JournalLane owner, LogListener listener) {
+        MemoryLog(long start, JournalExecutor owner, LogListener listener) {
             this.position = start;
             this.durable = start;
             this.owner = owner;

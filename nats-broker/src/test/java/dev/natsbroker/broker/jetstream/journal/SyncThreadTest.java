@@ -107,7 +107,7 @@ class SyncThreadTest {
         }
     }
 
-    private record RealLane(ExecutorService thread, LongConsumer onDurable) implements JournalLane, LogListener {
+    private record RealLane(ExecutorService thread, LongConsumer onDurable) implements JournalExecutor, LogListener {
         @Override
         public void execute(Runnable task) {
             thread.execute(task);

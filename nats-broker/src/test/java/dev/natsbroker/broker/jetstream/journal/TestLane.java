@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A lane that a test moves by hand; it also listens to its journal. */
-final class TestLane implements JournalLane, LogListener {
+final class TestLane implements JournalExecutor, LogListener {
     private final Deque<Runnable> tasks = new ArrayDeque<>();
     private List<Runnable> timers = new ArrayList<>();
     final List<Long> durables = new ArrayList<>();

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.stream;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.jetstream.stream.core.CommitQueue;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
-import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
+import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.LaneIntake;
 import dev.natsbroker.broker.lane.LaneReceiver;
@@ -81,7 +81,7 @@ public final class LaneFixture implements AutoCloseable {
             new LaneIntake(lane, 100_000, 128L << 20, (receiver, failure) -> failures.add(failure));
     private final Router laneRouter = new Router(new DeliveryBatch(0, () -> {}), new Random(1));
     private final Router clientRouter = new Router(new DeliveryBatch(1, () -> {}), new Random(2));
-    private final StreamLane streamLane = new StreamLane(
+    private final StreamServices streamLane = new StreamServices(
             lane, intake, new CommitQueue(failures::add), clock, new Random(20_261_125), new SilentLog());
     private final Host host = new Host();
     private volatile long usage;
@@ -203,7 +203,7 @@ public final class LaneFixture implements AutoCloseable {
     }
 
     /** What streams of this lane share. */
-    public StreamLane streamLane() {
+    public StreamServices streamLane() {
         return streamLane;
     }
 

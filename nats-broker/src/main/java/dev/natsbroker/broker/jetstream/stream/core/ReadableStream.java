@@ -12,7 +12,7 @@ public interface ReadableStream {
     StreamConfig config();
 
     /** What the streams of the lane share. */
-    StreamLane lane();
+    StreamServices lane();
 
     /** The account around the stream. */
     StreamHost host();

@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
  * @param random the source of chance
  * @param log the operational log
  */
-public record StreamLane(
+public record StreamServices(
         Lane lane,
         LaneIntake intake,
         CommitQueue commits,
@@ -26,8 +26,8 @@ public record StreamLane(
         BrokerClock clock,
         RandomGenerator random,
         ServerLog log) {
-    /** A lane whose streams have nothing long to do yet. */
-    public StreamLane(
+    /** For streams that have nothing long to do yet. */
+    public StreamServices(
             Lane lane,
             LaneIntake intake,
             CommitQueue commits,
@@ -38,7 +38,7 @@ public record StreamLane(
     }
 
     /** The same for the streams of another log on this lane. */
-    public StreamLane withCommits(CommitQueue others) {
-        return new StreamLane(lane, intake, others, work, clock, random, log);
+    public StreamServices withCommits(CommitQueue others) {
+        return new StreamServices(lane, intake, others, work, clock, random, log);
     }
 }

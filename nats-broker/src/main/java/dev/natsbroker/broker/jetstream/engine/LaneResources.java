@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.account.AccountPublishers;
-import dev.natsbroker.broker.jetstream.journal.JournalLane;
-import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
+import dev.natsbroker.broker.jetstream.journal.JournalExecutor;
+import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.LaneIntake;
 import dev.natsbroker.broker.message.OutboundMessage;
@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A lane with everything that its streams share: the way in, the way out, and the logs. Memory streams need no log, and a server without file
+ * Everything that the streams of a lane share: the way in, the way out, and the logs. Memory streams need no log, and a server without file
  * streams never opens one. Owned by the lane, except for {@link #streams}.
  */
-final class JetStreamLane implements JournalLane {
+final class LaneResources implements JournalExecutor {
     private final int number;
-    private final StreamLane shared;
+    private final StreamServices shared;
     private final AccountPublishers publishers;
     private final OutboundMessage outbound = new OutboundMessage();
     private final AtomicInteger streams = new AtomicInteger();
@@ -25,12 +25,12 @@ final class JetStreamLane implements JournalLane {
     private final List<LaneLog> logs = new ArrayList<>();
 
     /**
-     * A lane with the log of this server's disk.
+     * Starts with the log of this server's disk.
      *
      * @param shared what memory streams share
      * @param local the log of file streams that are stored on this server only
      */
-    JetStreamLane(int number, StreamLane shared, LaneLog local, AccountPublishers publishers) {
+    LaneResources(int number, StreamServices shared, LaneLog local, AccountPublishers publishers) {
         this.number = number;
         this.shared = shared;
         this.local = local;
@@ -78,7 +78,7 @@ final class JetStreamLane implements JournalLane {
     }
 
     /** What streams without a log share. */
-    StreamLane shared() {
+    StreamServices shared() {
         return shared;
     }
 

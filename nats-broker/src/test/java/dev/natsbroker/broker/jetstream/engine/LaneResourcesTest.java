@@ -7,24 +7,24 @@ import dev.natsbroker.broker.account.AccountPublishers;
 import dev.natsbroker.broker.jetstream.journal.MemoryLogs;
 import dev.natsbroker.broker.jetstream.stream.LaneFixture;
 import dev.natsbroker.broker.jetstream.stream.core.CommitQueue;
-import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
+import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.message.Publisher;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-class JetStreamLaneTest {
+class LaneResourcesTest {
     private static final long START = 1000;
 
     @AutoClose
     private final LaneFixture fixture = new LaneFixture();
 
-    private final StreamLane shared = fixture.streamLane();
+    private final StreamServices shared = fixture.streamLane();
     private final MemoryLogs logs = new MemoryLogs(1, 0);
     private final LaneLog first = log();
     private final LaneLog second = log();
-    private final JetStreamLane lane = new JetStreamLane(0, shared, first, new NoPublishers());
+    private final LaneResources lane = new LaneResources(0, shared, first, new NoPublishers());
 
     private LaneLog log() {
         CommitQueue own = new CommitQueue(failure -> {
