@@ -7,7 +7,7 @@ import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
-import dev.natsbroker.broker.jetstream.model.ConsumerInfo;
+import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import java.time.Duration;
 import java.util.ArrayList;

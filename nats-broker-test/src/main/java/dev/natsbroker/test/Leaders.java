@@ -5,7 +5,7 @@ import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
-import dev.natsbroker.broker.jetstream.model.PeerInfo;
+import dev.natsbroker.broker.jetstream.info.PeerInfo;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -16,7 +16,7 @@ import dev.natsbroker.broker.jetstream.engine.JetStreamInterceptor;
 import dev.natsbroker.broker.jetstream.engine.LaneFactory;
 import dev.natsbroker.broker.jetstream.engine.ServerNames;
 import dev.natsbroker.broker.jetstream.engine.StorageParts;
-import dev.natsbroker.broker.jetstream.model.ApiStats;
+import dev.natsbroker.broker.jetstream.info.ApiStats;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.LaneIntake;

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.monitoring;
 
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
-import dev.natsbroker.broker.jetstream.model.ApiStats;
+import dev.natsbroker.broker.jetstream.info.ApiStats;
 import org.jspecify.annotations.Nullable;
 
 /** What monitoring reads of JetStream. Thread-safe; reading changes nothing. */

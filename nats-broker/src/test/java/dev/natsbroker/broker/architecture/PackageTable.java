@@ -80,6 +80,7 @@ final class PackageTable {
         row("replication.ratis", "replication.log", "replication", "disk", "runtime");
         row("lane", "message", "runtime");
         row("jetstream.model", "json", "subject", "runtime", "text");
+        row("jetstream.info", "jetstream.model", "json");
         row("jetstream.rules", "jetstream.model", "json", "subject", "runtime", "text");
         row("jetstream.journal", "disk", "runtime");
         jetStreamRow("jetstream.store", "jetstream.journal", "jetstream.model");
@@ -201,6 +202,7 @@ final class PackageTable {
                 "jetstream.store",
                 "jetstream.journal",
                 "jetstream.rules",
+"jetstream.info",
                 "jetstream.model",
                 "json",
                 "lane",
@@ -229,6 +231,7 @@ final class PackageTable {
                         "jetstream.store",
                         "jetstream.journal",
                         "jetstream.rules",
+"jetstream.info",
                         "jetstream.model"));
     }
 

@@ -14,7 +14,7 @@ import dev.natsbroker.broker.jetstream.meta.StreamDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.meta.Tier;
-import dev.natsbroker.broker.jetstream.model.AccountTier;
+import dev.natsbroker.broker.jetstream.info.AccountTier;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;

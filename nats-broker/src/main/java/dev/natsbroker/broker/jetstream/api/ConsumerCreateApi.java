@@ -4,7 +4,7 @@ import dev.natsbroker.broker.jetstream.engine.ConsumerEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
-import dev.natsbroker.broker.jetstream.model.ConsumerInfo;
+import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.model.CreateConsumerRequest;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.ShortHash;

@@ -5,7 +5,7 @@ import dev.natsbroker.broker.events.ApiAudit;
 import dev.natsbroker.broker.events.ApiLimitReached;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
-import dev.natsbroker.broker.jetstream.model.ApiStats;
+import dev.natsbroker.broker.jetstream.info.ApiStats;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.message.Publisher;

@@ -12,7 +12,7 @@ import dev.natsbroker.broker.jetstream.engine.StreamRestore;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
-import dev.natsbroker.broker.jetstream.model.StreamInfo;
+import dev.natsbroker.broker.jetstream.info.StreamInfo;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.stream.Stream;

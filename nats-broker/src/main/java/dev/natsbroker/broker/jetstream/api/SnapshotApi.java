@@ -8,7 +8,7 @@ import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamInfos;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.jetstream.model.StreamState;
+import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.json.JsonType;

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.api;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamInfos;
-import dev.natsbroker.broker.jetstream.model.StreamInfo;
+import dev.natsbroker.broker.jetstream.info.StreamInfo;
 import dev.natsbroker.broker.subject.SubjectSet;
 import java.util.List;
 import java.util.Optional;

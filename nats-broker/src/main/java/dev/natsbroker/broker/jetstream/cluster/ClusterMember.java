@@ -10,7 +10,7 @@ import dev.natsbroker.broker.jetstream.meta.ServerRecord;
 import dev.natsbroker.broker.jetstream.meta.StreamDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.Upkeep;
-import dev.natsbroker.broker.jetstream.model.PeerInfo;
+import dev.natsbroker.broker.jetstream.info.PeerInfo;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Charter;
 import dev.natsbroker.broker.jetstream.replica.Replica;

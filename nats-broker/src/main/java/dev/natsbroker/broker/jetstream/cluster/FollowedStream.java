@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
-import dev.natsbroker.broker.jetstream.model.StreamInfo;
+import dev.natsbroker.broker.jetstream.info.StreamInfo;
 import java.util.List;
 
 /**

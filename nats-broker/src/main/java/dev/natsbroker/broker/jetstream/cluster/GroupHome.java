@@ -5,7 +5,7 @@ import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
 import dev.natsbroker.broker.jetstream.group.GroupLead;
 import dev.natsbroker.broker.jetstream.meta.Site;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
-import dev.natsbroker.broker.jetstream.model.ClusterInfo;
+import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -4,7 +4,7 @@ import dev.natsbroker.broker.jetstream.engine.StreamCopy;
 import dev.natsbroker.broker.jetstream.group.FollowerReads;
 import dev.natsbroker.broker.jetstream.group.StreamGroup;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
-import dev.natsbroker.broker.jetstream.model.ClusterInfo;
+import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
 import java.time.Duration;
 import java.util.TreeSet;

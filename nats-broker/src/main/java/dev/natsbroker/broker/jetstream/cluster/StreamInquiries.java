@@ -8,7 +8,7 @@ import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.jetstream.model.StreamInfo;
+import dev.natsbroker.broker.jetstream.info.StreamInfo;
 import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;

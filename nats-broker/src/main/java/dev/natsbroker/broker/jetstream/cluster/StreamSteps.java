@@ -10,7 +10,7 @@ import dev.natsbroker.broker.jetstream.meta.Catalog;
 import dev.natsbroker.broker.jetstream.meta.Site;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
-import dev.natsbroker.broker.jetstream.model.ClusterInfo;
+import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.peer.Attempts;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

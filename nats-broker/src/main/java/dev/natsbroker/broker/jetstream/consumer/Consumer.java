@@ -2,8 +2,8 @@ package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
-import dev.natsbroker.broker.jetstream.model.ConsumerInfo;
-import dev.natsbroker.broker.jetstream.model.SequenceInfo;
+import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
+import dev.natsbroker.broker.jetstream.info.SequenceInfo;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;

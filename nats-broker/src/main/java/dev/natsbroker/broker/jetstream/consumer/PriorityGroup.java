@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
-import dev.natsbroker.broker.jetstream.model.PriorityGroupState;
+import dev.natsbroker.broker.jetstream.info.PriorityGroupState;
 import dev.natsbroker.broker.jetstream.model.PriorityPolicy;
 import dev.natsbroker.broker.json.GoTime;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.LimitOptions;
-import dev.natsbroker.broker.jetstream.model.ClusterInfo;
+import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.OutboundMessage;

@@ -4,7 +4,7 @@ import dev.natsbroker.broker.config.JetStreamBatchOptions;
 import dev.natsbroker.broker.config.LimitOptions;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFullException;
-import dev.natsbroker.broker.jetstream.model.ClusterInfo;
+import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.StorageType;

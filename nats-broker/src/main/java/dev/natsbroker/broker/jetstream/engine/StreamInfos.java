@@ -1,11 +1,11 @@
 package dev.natsbroker.broker.jetstream.engine;
 
-import dev.natsbroker.broker.jetstream.model.ClusterInfo;
-import dev.natsbroker.broker.jetstream.model.LostData;
-import dev.natsbroker.broker.jetstream.model.StreamAlternate;
+import dev.natsbroker.broker.jetstream.info.ClusterInfo;
+import dev.natsbroker.broker.jetstream.info.LostData;
+import dev.natsbroker.broker.jetstream.info.StreamAlternate;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.jetstream.model.StreamInfo;
-import dev.natsbroker.broker.jetstream.model.StreamState;
+import dev.natsbroker.broker.jetstream.info.StreamInfo;
+import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.store.StoreDamage;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.json.GoTime;

@@ -18,7 +18,7 @@ public record ExternalStream(String apiPrefix, String deliverPrefix) {
             .field("deliver", TEXT, ExternalStream::deliverPrefix, (draft, value) -> draft.deliverPrefix = value)
             .build();
 
-    static final JsonType<ExternalStream> JSON = JsonType.object(FIELDS, Draft::new, Draft::finish);
+    public static final JsonType<ExternalStream> JSON = JsonType.object(FIELDS, Draft::new, Draft::finish);
 
     /** What has been read so far. */
     static final class Draft {

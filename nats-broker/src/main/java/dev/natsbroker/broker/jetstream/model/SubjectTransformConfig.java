@@ -18,7 +18,7 @@ public record SubjectTransformConfig(String source, String destination) {
             .field("dest", TEXT, SubjectTransformConfig::destination, (draft, value) -> draft.destination = value)
             .build();
 
-    static final JsonType<SubjectTransformConfig> JSON = JsonType.object(FIELDS, Draft::new, Draft::finish);
+    public static final JsonType<SubjectTransformConfig> JSON = JsonType.object(FIELDS, Draft::new, Draft::finish);
 
     /** What has been read so far. */
     static final class Draft {

@@ -1,5 +1,5 @@
 /**
- * What JetStream talks about: configurations, infos and errors as immutable values with their JSON, and the rules that a
+ * What JetStream talks about: configurations, requests and errors as immutable values with their JSON, and the rules that a
  * configuration must keep. Pure functions, no threads, no stored state.
  */
 @NullMarked

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.stream;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.jetstream.model.StreamSourceInfo;
+import dev.natsbroker.broker.jetstream.info.StreamSourceInfo;
 import dev.natsbroker.broker.jetstream.rules.ConsumerConfigRules;
 import dev.natsbroker.broker.jetstream.store.RemovalListener;
 import dev.natsbroker.broker.jetstream.store.StreamStore;

@@ -6,7 +6,7 @@ import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.LaneFigures;
 import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
-import dev.natsbroker.broker.jetstream.model.ConsumerInfo;
+import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import java.util.ArrayList;
 import java.util.Comparator;

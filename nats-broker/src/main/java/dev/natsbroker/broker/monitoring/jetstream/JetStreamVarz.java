@@ -7,7 +7,7 @@ import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.jetstream.engine.AccountResources;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.StorageUsage;
-import dev.natsbroker.broker.jetstream.model.ApiStats;
+import dev.natsbroker.broker.jetstream.info.ApiStats;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import java.math.BigInteger;

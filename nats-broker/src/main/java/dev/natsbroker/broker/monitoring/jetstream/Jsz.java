@@ -1,11 +1,11 @@
 package dev.natsbroker.broker.monitoring.jetstream;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import dev.natsbroker.broker.jetstream.model.ClusterInfo;
-import dev.natsbroker.broker.jetstream.model.ConsumerInfo;
+import dev.natsbroker.broker.jetstream.info.ClusterInfo;
+import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.jetstream.model.StreamSourceInfo;
-import dev.natsbroker.broker.jetstream.model.StreamState;
+import dev.natsbroker.broker.jetstream.info.StreamSourceInfo;
+import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.json.OmitEmpty;
 import java.time.Instant;
 import java.util.List;

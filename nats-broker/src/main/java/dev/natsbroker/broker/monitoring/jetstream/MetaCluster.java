@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.monitoring.jetstream;
 
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
-import dev.natsbroker.broker.jetstream.model.PeerInfo;
+import dev.natsbroker.broker.jetstream.info.PeerInfo;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.json.OmitEmpty;
 import java.util.List;

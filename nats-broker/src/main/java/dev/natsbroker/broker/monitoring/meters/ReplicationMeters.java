@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.monitoring.meters;
 
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
-import dev.natsbroker.broker.jetstream.model.PeerInfo;
+import dev.natsbroker.broker.jetstream.info.PeerInfo;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;

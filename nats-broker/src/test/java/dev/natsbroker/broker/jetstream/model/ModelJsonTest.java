@@ -1,5 +1,15 @@
 package dev.natsbroker.broker.jetstream.model;
 
+import dev.natsbroker.broker.jetstream.info.AccountInfo;
+import dev.natsbroker.broker.jetstream.info.AccountLimits;
+import dev.natsbroker.broker.jetstream.info.AccountTier;
+import dev.natsbroker.broker.jetstream.info.ApiStats;
+import dev.natsbroker.broker.jetstream.info.ClusterInfo;
+import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
+import dev.natsbroker.broker.jetstream.info.PriorityGroupState;
+import dev.natsbroker.broker.jetstream.info.SequenceInfo;
+import dev.natsbroker.broker.jetstream.info.StreamInfo;
+import dev.natsbroker.broker.jetstream.info.StreamState;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;

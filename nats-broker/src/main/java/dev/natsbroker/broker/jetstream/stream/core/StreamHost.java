@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
-import dev.natsbroker.broker.jetstream.model.ClusterInfo;
+import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;

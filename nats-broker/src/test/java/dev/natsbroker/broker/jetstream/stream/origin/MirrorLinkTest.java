@@ -6,7 +6,7 @@ import dev.natsbroker.broker.jetstream.model.ExternalStream;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.model.StreamConsumerSource;
 import dev.natsbroker.broker.jetstream.model.StreamSource;
-import dev.natsbroker.broker.jetstream.model.StreamSourceInfo;
+import dev.natsbroker.broker.jetstream.info.StreamSourceInfo;
 import dev.natsbroker.broker.jetstream.model.SubjectTransformConfig;
 import dev.natsbroker.broker.jetstream.stream.LaneFixture.Received;
 import dev.natsbroker.broker.jetstream.stream.OriginFixture;

@@ -1,5 +1,8 @@
-package dev.natsbroker.broker.jetstream.model;
+package dev.natsbroker.broker.jetstream.info;
 
+import dev.natsbroker.broker.jetstream.model.SubjectTransformConfig;
+import dev.natsbroker.broker.jetstream.model.ExternalStream;
+import dev.natsbroker.broker.jetstream.model.ApiError;
 import static dev.natsbroker.broker.json.JsonType.DURATION;
 import static dev.natsbroker.broker.json.JsonType.TEXT;
 import static dev.natsbroker.broker.json.JsonType.UINT64;

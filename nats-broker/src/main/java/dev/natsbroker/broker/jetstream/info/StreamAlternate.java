@@ -1,4 +1,4 @@
-package dev.natsbroker.broker.jetstream.model;
+package dev.natsbroker.broker.jetstream.info;
 
 import static dev.natsbroker.broker.json.JsonType.TEXT;
 

@@ -1,4 +1,4 @@
-package dev.natsbroker.broker.jetstream.model;
+package dev.natsbroker.broker.jetstream.info;
 
 import dev.natsbroker.broker.json.GoTime;
 import java.time.Instant;

@@ -1,5 +1,6 @@
-package dev.natsbroker.broker.jetstream.model;
+package dev.natsbroker.broker.jetstream.info;
 
+import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.json.JsonType;
 import java.time.Instant;

@@ -1,5 +1,6 @@
-package dev.natsbroker.broker.jetstream.model;
+package dev.natsbroker.broker.jetstream.info;
 
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import static dev.natsbroker.broker.json.JsonType.TEXT;
 import static dev.natsbroker.broker.json.JsonType.TIME;
 import static dev.natsbroker.broker.json.JsonType.listOf;
@@ -39,7 +40,7 @@ public record StreamInfo(
         implements JsonWritable {
     /** The members in the order of the reference, for responses that have them among others. */
     public static final JsonFields<StreamInfo, Void> FIELDS = JsonFields.<StreamInfo, Void>of("server.StreamInfo")
-            .field("config", StreamConfigJson.TYPE, StreamInfo::config)
+            .field("config", StreamConfig.jsonType(), StreamInfo::config)
             .field("created", TIME, StreamInfo::created)
             .field("state", StreamState.JSON, StreamInfo::state)
             .optional("domain", TEXT, StreamInfo::domain)

@@ -1,5 +1,6 @@
-package dev.natsbroker.broker.jetstream.model;
+package dev.natsbroker.broker.jetstream.info;
 
+import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import static dev.natsbroker.broker.json.JsonType.BOOL;
 import static dev.natsbroker.broker.json.JsonType.DURATION;
 import static dev.natsbroker.broker.json.JsonType.INT;
@@ -60,7 +61,7 @@ public record ConsumerInfo(
             .field("stream_name", TEXT, ConsumerInfo::stream)
             .field("name", TEXT, ConsumerInfo::name)
             .field("created", TIME, ConsumerInfo::created)
-            .optional("config", pointerTo(ConsumerConfigJson.TYPE), ConsumerInfo::config)
+            .optional("config", pointerTo(ConsumerConfig.jsonType()), ConsumerInfo::config)
             .field("delivered", SequenceInfo.JSON, ConsumerInfo::delivered)
             .field("ack_floor", SequenceInfo.JSON, ConsumerInfo::ackFloor)
             .field("num_ack_pending", INT, ConsumerInfo::numAckPending)
