@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Getting and deleting messages, purging and updating a stream. */
+/** The state of a stream; getting, deleting and purging its messages, unless that is denied or it is sealed. */
 class StreamOperationsTest {
     private static void run(StreamFixture s, Consumer<StreamOperations> operation) {
         s.lane().run(() -> operation.accept(s.stream().operations()));
