@@ -174,7 +174,7 @@ class JetStreamHealthTest {
             var engine = Objects.requireNonNull(broker.view().jetStream()).engine();
             var entry = Objects.requireNonNull(engine.account("$G")).snapshot().get(0);
             CountDownLatch goOn = new CountDownLatch(1);
-            Objects.requireNonNull(entry.stream()).lane().lane().execute(() -> {
+            Objects.requireNonNull(entry.stream()).services().lane().execute(() -> {
                 try {
                     goOn.await();
                 } catch (InterruptedException e) {

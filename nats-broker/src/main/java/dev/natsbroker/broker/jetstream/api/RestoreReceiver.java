@@ -214,7 +214,7 @@ final class RestoreReceiver {
     /** Messages at the end may have been deleted: their sequences are not given again. */
     private void skipToEnd(Stream stream) {
         if (lastSequence > stream.store().lastSequence()) {
-            stream.store().skipTo(lastSequence, stream.lane().clock().epochNanos());
+            stream.store().skipTo(lastSequence, stream.services().clock().epochNanos());
         }
     }
 

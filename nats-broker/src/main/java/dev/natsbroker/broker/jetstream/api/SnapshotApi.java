@@ -104,7 +104,7 @@ final class SnapshotApi {
                 consumers.stream().config(),
                 StreamInfos.state(consumers, false, ""),
                 archives,
-                consumers.stream().lane().clock().epochNanos());
+                consumers.stream().services().clock().epochNanos());
     }
 
     /**

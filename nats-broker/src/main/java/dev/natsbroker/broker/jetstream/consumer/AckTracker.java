@@ -200,7 +200,7 @@ final class AckTracker {
             return argument.isEmpty() ? 0 : GoDuration.parse(argument).toNanos();
         } catch (GoJsonException | IllegalArgumentException e) {
             context.stream
-                    .lane()
+                    .services()
                     .log()
                     .warn("JetStream consumer '" + context.host.account() + " > " + context.streamName + " > "
                             + context.name + "' bad NAK delay value: \"" + argument + '"');

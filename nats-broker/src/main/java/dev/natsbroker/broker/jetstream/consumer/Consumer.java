@@ -250,7 +250,7 @@ public final class Consumer implements StreamListener {
     private void schedule() {
         if (!scheduled) {
             scheduled = true;
-            context.stream.lane().lane().execute(round);
+            context.stream.services().lane().execute(round);
         }
     }
 
@@ -274,7 +274,7 @@ public final class Consumer implements StreamListener {
         requests.stalled(end == Delivery.End.STALLED);
         if (end == Delivery.End.YIELDED && !scheduled) {
             scheduled = true;
-            context.stream.lane().lane().executeNext(round);
+            context.stream.services().lane().executeNext(round);
         } else if (end == Delivery.End.DRAINED || end == Delivery.End.NO_RECEIVER) {
             requests.drained();
         }

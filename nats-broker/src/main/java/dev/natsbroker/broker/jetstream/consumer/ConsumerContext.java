@@ -40,10 +40,10 @@ final class ConsumerContext {
         this.name = name;
         this.state = state;
         this.cursor = new Cursor(this);
-        this.clock = stream.lane().clock();
+        this.clock = stream.services().clock();
         this.pendingClock = new PendingClock(clock, state);
-        this.timers = stream.lane().lane().timers();
-        this.random = stream.lane().random();
+        this.timers = stream.services().lane().timers();
+        this.random = stream.services().random();
         this.nuid = new Nuid(random);
         this.config = config;
         this.filter = stream.filterOf(config.filters());

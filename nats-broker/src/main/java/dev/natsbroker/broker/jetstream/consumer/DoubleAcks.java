@@ -49,7 +49,7 @@ final class DoubleAcks {
         if (position == 0) {
             send(texts, answered);
         } else {
-            context.stream.lane().commits().await(position, () -> send(texts, answered));
+            context.stream.services().commits().await(position, () -> send(texts, answered));
         }
     }
 

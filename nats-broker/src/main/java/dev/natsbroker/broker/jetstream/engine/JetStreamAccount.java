@@ -219,7 +219,7 @@ public final class JetStreamAccount {
 
     /** A stream that cannot start was not made: nothing of it stays. */
     private CompletableFuture<Stream> started(Stream stream) {
-        return stream.lane()
+        return stream.services()
                 .lane()
                 .ask(() -> start(stream))
                 .exceptionallyCompose(

@@ -121,7 +121,7 @@ final class LogRestart {
                 StreamConsumers consumers = entry.consumers();
                 if (stream != null
                         && consumers != null
-                        && stream.lane() == lane.local().shared()) {
+                        && stream.services() == lane.local().shared()) {
                     entry.suspend();
                     scope.places.add(new Place(entry, stream, consumers));
                     scope.directories.put(root.stream(account.name(), entry.name()), lane);

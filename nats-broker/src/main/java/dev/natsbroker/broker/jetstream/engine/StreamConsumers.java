@@ -44,11 +44,11 @@ public final class StreamConsumers {
     StreamConsumers(StreamEntry entry, Stream stream) {
         this.entry = entry;
         this.stream = stream;
-        this.nuid = new Nuid(stream.lane().random());
+        this.nuid = new Nuid(stream.services().random());
         this.advisories = new AdvisoryPublisher(
                 stream.host().publisher(),
                 stream.host().outbound(),
-                stream.lane().clock(),
+                stream.services().clock(),
                 nuid::next,
                 stream.host().domain());
     }
@@ -106,7 +106,7 @@ public final class StreamConsumers {
     /** Makes a consumer that continues where an archive says. */
     void restore(String name, ConsumerArchive archive) {
         ConsumerDefinition definition =
-                new ConsumerDefinition(name, stream.lane().clock().now(), archive.config());
+                new ConsumerDefinition(name, stream.services().clock().now(), archive.config());
         ConsumerState state = archive.state().toState();
         ConsumerStore store = entry.account().context().stores().consumerStore(stream, definition, state);
         resume(new KeptConsumer(definition, state, store));
@@ -127,7 +127,7 @@ public final class StreamConsumers {
 
     /** A future that is completed with {@code value} once the log is durable up to {@code position}; fails if it will not be. */
     public <T> CompletableFuture<T> whenDurable(long position, T value) {
-        return stream.lane().commits().future(position, value);
+        return stream.services().commits().future(position, value);
     }
 
     /** The same for everything that was done with the stream and its consumers. */
@@ -207,7 +207,7 @@ public final class StreamConsumers {
             consumer = entry.account()
                     .context()
                     .consumers()
-                    .create(stream, config, name, stream.lane().clock().now(), () -> idle(name));
+                    .create(stream, config, name, stream.services().clock().now(), () -> idle(name));
         } catch (RuntimeException e) {
             entry.account().resources().removeConsumer();
             throw e;

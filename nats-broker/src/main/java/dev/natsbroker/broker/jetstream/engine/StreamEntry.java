@@ -129,7 +129,7 @@ public final class StreamEntry {
             answer.completeExceptionally(JetStreamError.STREAM_NOT_FOUND.toException());
             return;
         }
-        now.stream().lane().lane().ask(() -> question.apply(now.requireLed())).whenComplete((value, failure) -> {
+        now.stream().services().lane().ask(() -> question.apply(now.requireLed())).whenComplete((value, failure) -> {
             if (failure == null) {
                 answer.complete(value);
             } else {

@@ -38,7 +38,7 @@ public final class StreamInfos {
                 stream.mirrorInfo(),
                 stream.sourceInfos(),
                 List.of(),
-                stream.lane().clock().now());
+                stream.services().clock().now());
     }
 
     /** What a stream holds now. Called on its lane. */

@@ -57,7 +57,7 @@ public final class StreamRestore {
     /** Does something with the stream on its lane, after what was begun before; completes when it is done. */
     public CompletableFuture<Void> run(Consumer<Stream> step) {
         steps = steps.thenCompose(before -> opened)
-                .thenCompose(stream -> stream.lane().lane().<Void>ask(() -> {
+                .thenCompose(stream -> stream.services().lane().<Void>ask(() -> {
                     step.accept(stream);
                     return null;
                 }));

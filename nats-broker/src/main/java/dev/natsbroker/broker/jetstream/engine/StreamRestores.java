@@ -70,7 +70,7 @@ public final class StreamRestores {
         return account.changes()
                 .add(restore.steps()
                         .thenCompose(done -> restore.opened())
-                        .thenCompose(stream -> stream.lane().lane().ask(() -> {
+                        .thenCompose(stream -> stream.services().lane().ask(() -> {
                             StreamConsumers consumers = new StreamConsumers(entry, stream);
                             restore.consumers().forEach(consumers::restore);
                             stream.start();
@@ -111,7 +111,7 @@ public final class StreamRestores {
             CompletableFuture<Stream> opened = restore.opened();
             if (opened.isDone()
                     && !opened.isCompletedExceptionally()
-                    && opened.join().lane() == log.shared()) {
+                    && opened.join().services() == log.shared()) {
                 abort(restore);
             }
         }
@@ -121,7 +121,7 @@ public final class StreamRestores {
         account.deleting(
                 restore.config().name(),
                 restore.opened()
-                        .thenCompose(stream -> stream.lane().lane().ask(() -> {
+                        .thenCompose(stream -> stream.services().lane().ask(() -> {
                             stream.stop(true);
                             return stream;
                         })));

@@ -99,7 +99,7 @@ final class AgeLimit {
         ttls.clear();
         long last = stream.store().lastSequence();
         long[] next = {1};
-        stream.lane().work().begin(work -> {
+        stream.services().work().begin(work -> {
             int left = work;
             while (left > 0 && next[0] > 0 && !stream.isClosed()) {
                 next[0] = recoverTtl(next[0], last);
@@ -153,7 +153,7 @@ final class AgeLimit {
 
     /** Ends the timer. */
     void stop() {
-        stream.lane().lane().timers().cancel(timer);
+        stream.services().lane().timers().cancel(timer);
         timer = null;
     }
 
@@ -164,14 +164,14 @@ final class AgeLimit {
         stop();
         timerNanos = deadlineNanos;
         long delay = Math.max(LEAST_NANOS, deadlineNanos - stream.times().now());
-        timer = stream.lane().lane().timers().after(delay, this::run);
+        timer = stream.services().lane().timers().after(delay, this::run);
     }
 
     private void run() {
         stop();
         if (!isExpiring) {
             isExpiring = true;
-            stream.lane().work().begin(this::expireSome);
+            stream.services().work().begin(this::expireSome);
         }
     }
 

@@ -8,21 +8,21 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 
 /** What a running stream and a replica that only reads have in common. Owned by the lane; any thread may ask for the configuration. */
 abstract class HostedStream implements ReadableStream {
-    final StreamServices lane;
+    final StreamServices services;
     final StreamHost host;
     final StreamStore store;
     volatile StreamConfig config;
 
-    HostedStream(StreamServices lane, StreamHost host, StreamConfig config, StreamStore store) {
-        this.lane = lane;
+    HostedStream(StreamServices services, StreamHost host, StreamConfig config, StreamStore store) {
+        this.services = services;
         this.host = host;
         this.config = config;
         this.store = store;
     }
 
     @Override
-    public StreamServices lane() {
-        return lane;
+    public StreamServices services() {
+        return services;
     }
 
     @Override

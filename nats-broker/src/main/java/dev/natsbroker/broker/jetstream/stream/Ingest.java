@@ -96,10 +96,10 @@ public final class Ingest implements Intake {
         if (!stream.store().hasFailed()) {
             throw cause;
         }
-        if (!toldFailure && stream.lane().commits().failure() == null) { // that of a journal is known
+        if (!toldFailure && stream.services().commits().failure() == null) { // that of a journal is known
             toldFailure = true;
             String name = stream.host().account() + " > " + stream.config().name();
-            stream.lane().log().error("JetStream: stream '" + name + "' takes no more messages: " + cause.getMessage());
+            stream.services().log().error("JetStream: stream '" + name + "' takes no more messages: " + cause.getMessage());
         }
         refuse(message, stream.storeFailure());
     }
@@ -136,7 +136,7 @@ public final class Ingest implements Intake {
                     target.subject,
                     target.subjectOffset,
                     target.subjectLength,
-                    stream.lane().random());
+                    stream.services().random());
             target.subject(mapped, 0, mapped.length);
         }
     }

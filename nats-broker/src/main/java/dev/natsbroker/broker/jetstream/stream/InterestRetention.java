@@ -110,7 +110,7 @@ final class InterestRetention {
 
     private void beginSweep(SubjectFilter filter, long fromSequence, long last, Predicate<StoredMessage> isSpent) {
         long[] next = {Math.max(fromSequence, stream.store().firstSequence())};
-        stream.lane().work().begin(work -> {
+        stream.services().work().begin(work -> {
             int left = work;
             while (left > 0 && next[0] > 0 && isOn()) {
                 next[0] = sweep(filter, next[0], last, isSpent);

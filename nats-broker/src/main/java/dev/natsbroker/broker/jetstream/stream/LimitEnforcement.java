@@ -51,7 +51,7 @@ final class LimitEnforcement {
 
     private void begin(Enforcement work) {
         enforced = work.done;
-        stream.lane().work().begin(work);
+        stream.services().work().begin(work);
     }
 
     /** Returns what is left of {@code work}, 0 if there is more to do. */

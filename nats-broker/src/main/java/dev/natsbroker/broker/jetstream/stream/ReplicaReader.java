@@ -18,13 +18,13 @@ public final class ReplicaReader extends HostedStream {
 
     /** A reader that gives each request to {@code holder}, which decides when the store is recent enough for it. */
     public ReplicaReader(
-            StreamServices lane,
+            StreamServices services,
             StreamHost host,
             StreamConfig config,
             StreamStore store,
             BooleanSupplier isStoreOpen,
             Consumer<HeldGet> holder) {
-        super(lane, host, config, store);
+        super(services, host, config, store);
         this.isStoreOpen = isStoreOpen;
         this.direct = new DirectSubscriptions(this, receiver -> request -> {
             if (request.hasReply()) {

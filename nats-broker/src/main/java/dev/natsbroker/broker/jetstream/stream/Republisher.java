@@ -49,7 +49,7 @@ final class Republisher {
                 message.subject,
                 message.subjectOffset,
                 message.subjectLength,
-                stream.lane().random());
+                stream.services().random());
         if (!Subjects.isValidPublish(subject, 0, subject.length)) {
             return;
         }

@@ -66,8 +66,8 @@ public final class Stream extends HostedStream implements StreamContext, LaneRec
     private Phase phase = Phase.NEW;
 
     /** A stream over {@code store}; takes nothing before {@link #start}. */
-    public Stream(StreamServices lane, StreamHost host, StreamConfig config, Instant created, StreamStore store) {
-        super(lane, host, config, store);
+    public Stream(StreamServices services, StreamHost host, StreamConfig config, Instant created, StreamStore store) {
+        super(services, host, config, store);
         this.created = created;
         this.times = new MessageTimes(this);
         this.ids = new MessageIds(this);

@@ -81,7 +81,7 @@ public final class StreamOperations {
         CompletableFuture<Void> shown = new CompletableFuture<>();
         SubjectFilter wanted = SubjectFilter.of(filter);
         int[] next = {0};
-        stream.lane().work().begin(work -> {
+        stream.services().work().begin(work -> {
             next[0] = stream.store().subjects(wanted, next[0], work, totals);
             if (next[0] > 0) {
                 return 0;
@@ -96,7 +96,7 @@ public final class StreamOperations {
     public CompletableFuture<Void> deleted(RangeVisitor visitor) {
         CompletableFuture<Void> shown = new CompletableFuture<>();
         long[] next = {0};
-        stream.lane().work().begin(work -> {
+        stream.services().work().begin(work -> {
             int[] ranges = {0};
             next[0] = stream.store().deleted(next[0], work, (from, to) -> {
                 ranges[0]++;
@@ -123,7 +123,7 @@ public final class StreamOperations {
         StreamStore store = stream.store();
         boolean isLastPerSubject = config.deliverPolicy() == DeliverPolicy.LAST_PER_SUBJECT;
         LastOfSubjects lasts = isLastPerSubject ? new LastOfSubjects(store, filter, store.lastSequence()) : null;
-        stream.lane().work().begin(work -> {
+        stream.services().work().begin(work -> {
             int left = filter.prepare(work);
             left = left > 0 ? store.prepare(filter, left) : 0;
             left = left > 0 && lasts != null ? lasts.step(left) : left;

@@ -57,7 +57,7 @@ final class StreamSubscriptions {
         wanted.stream().filter(subject -> !subjects.containsKey(subject)).forEach(changes::add);
         CompletableFuture<Void> done = new CompletableFuture<>();
         listening = done;
-        stream.lane().work().begin(work -> {
+        stream.services().work().begin(work -> {
             int left = work;
             while (left > 0 && listening == done && !changes.isEmpty()) { // else something else is wanted now
                 change(changes.remove());

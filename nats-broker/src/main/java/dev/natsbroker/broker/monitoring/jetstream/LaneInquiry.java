@@ -53,7 +53,7 @@ public final class LaneInquiry {
             Stream stream = entry.stream();
             StreamConsumers consumers = entry.consumers();
             if (stream != null && consumers != null) {
-                asked.put(entry, stream.lane().lane().ask(() -> question.apply(consumers)));
+                asked.put(entry, stream.services().lane().ask(() -> question.apply(consumers)));
             }
         }
         Map<StreamEntry, T> answers = new LinkedHashMap<>();
@@ -68,7 +68,7 @@ public final class LaneInquiry {
 
     private static String laneOf(StreamEntry entry) {
         Stream stream = entry.stream();
-        return stream == null ? "" : stream.lane().lane().toString();
+        return stream == null ? "" : stream.services().lane().toString();
     }
 
     /** How the lanes work, by number; without those that do not answer. */

@@ -62,7 +62,7 @@ final class ApiFixture implements AutoCloseable {
         MemoryStores stores = new MemoryStores(
                 List.of(lanes.get(1).shared, lanes.get(2).shared),
                 (lane, account) -> new TestHost(
-                        options.domain(), account, accountNamed(account.name()), laneOf(lane).router, lane));
+                        options.domain(), account, accountNamed(account.name()), laneOf(services).router, services));
         meta = new RegistryContext(
                 control.lane,
                 clock,
@@ -112,8 +112,8 @@ final class ApiFixture implements AutoCloseable {
         return account;
     }
 
-    private TestLane laneOf(StreamServices lane) {
-        return lanes.stream().filter(one -> one.shared == lane).findFirst().orElseThrow();
+    private TestLane laneOf(StreamServices services) {
+        return lanes.stream().filter(one -> one.shared == services).findFirst().orElseThrow();
     }
 
     /** Runs {@code question} on the control lane, and everything that it causes. */

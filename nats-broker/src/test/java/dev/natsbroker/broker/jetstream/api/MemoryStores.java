@@ -28,9 +28,9 @@ final class MemoryStores implements StreamStores {
 
     @Override
     public CompletableFuture<Stream> open(JetStreamAccount account, StreamConfig config, Instant created) {
-        StreamServices lane = lanes.get(next++ % lanes.size());
-        return lane.lane()
-                .ask(() -> new Stream(lane, hosts.apply(lane, account), config, created, new MemoryStreamStore(next)));
+        StreamServices services = lanes.get(next++ % lanes.size());
+        return services.lane()
+                .ask(() -> new Stream(services, hosts.apply(services, account), config, created, new MemoryStreamStore(next)));
     }
 
     @Override

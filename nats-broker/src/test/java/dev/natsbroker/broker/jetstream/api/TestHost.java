@@ -18,15 +18,15 @@ final class TestHost implements StreamHost {
     private final @Nullable String domain;
     private final JetStreamAccount account;
     private final Account core;
-    private final StreamServices lane;
+    private final StreamServices services;
     private final Publisher publisher;
     private final OutboundMessage outbound = new OutboundMessage();
 
-    TestHost(@Nullable String domain, JetStreamAccount account, Account core, Router router, StreamServices lane) {
+    TestHost(@Nullable String domain, JetStreamAccount account, Account core, Router router, StreamServices services) {
         this.domain = domain;
         this.account = account;
         this.core = core;
-        this.lane = lane;
+        this.services = services;
         this.publisher = new RoutedPublisher(router, core, () -> 0);
     }
 
@@ -58,7 +58,7 @@ final class TestHost implements StreamHost {
     @Override
     public Subscription subscribe(String subject, @Nullable String queue, LaneReceiver receiver) {
         Subscription subscription = new Subscription(
-                lane.intake().sinkOf(receiver),
+                services.intake().sinkOf(receiver),
                 subject.getBytes(StandardCharsets.UTF_8),
                 queue == null ? null : queue.getBytes(StandardCharsets.UTF_8),
                 new byte[] {'0'});
@@ -73,7 +73,7 @@ final class TestHost implements StreamHost {
 
     @Override
     public Runnable watchInterest(byte[] subject, Runnable onChange) {
-        Runnable toLane = () -> lane.lane().execute(onChange);
+        Runnable toLane = () -> services.lane().execute(onChange);
         core.interest().watch(subject, toLane);
         return () -> core.interest().unwatch(subject, toLane);
     }

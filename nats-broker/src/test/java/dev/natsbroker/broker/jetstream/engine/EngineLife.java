@@ -273,7 +273,7 @@ final class EngineLife implements AutoCloseable {
         served().snapshot().stream()
                 .map(StreamEntry::stream)
                 .filter(Objects::nonNull)
-                .map(stream -> stream.lane().lane())
+                .map(stream -> stream.services().lane())
                 .distinct()
                 .forEach(lane -> lane.execute(observer));
     }

@@ -183,7 +183,7 @@ final class StreamModel {
     }
 
     private TrueTime now(Stream stream) {
-        long date = stream.lane().clock().epochNanos();
+        long date = stream.services().clock().epochNanos();
         facts.latestDateNanos = Math.max(facts.latestDateNanos, date);
         return new TrueTime(TrueTime.of(date), unsureUpTo);
     }

@@ -100,7 +100,7 @@ final class AtomicBatches {
         }
         batch = new AtomicBatch(id);
         open.put(id, batch);
-        batch.activeNanos = stream.lane().clock().nanoTime();
+        batch.activeNanos = stream.services().clock().nanoTime();
         arm(batch, quota.timeoutNanos());
         return batch;
     }
@@ -122,7 +122,7 @@ final class AtomicBatches {
             }
             incoming.rewrite(incoming.edit().remove(PublishHeader.REQUIRED_API_LEVEL.headerName()));
         }
-        batch.activeNanos = stream.lane().clock().nanoTime();
+        batch.activeNanos = stream.services().clock().nanoTime();
         batch.sequence++;
         long sequence = headers.number(PublishHeader.BATCH_SEQUENCE);
         if (sequence != batch.sequence || sequence == 1 && endsBefore) {
@@ -161,12 +161,12 @@ final class AtomicBatches {
     }
 
     private void arm(AtomicBatch batch, long delayNanos) {
-        batch.timer = stream.lane().lane().timers().after(delayNanos, () -> checkIdle(batch));
+        batch.timer = stream.services().lane().timers().after(delayNanos, () -> checkIdle(batch));
     }
 
     /** The timer is not moved with each message; it looks when it fires how long the batch has been idle. */
     private void checkIdle(AtomicBatch batch) {
-        long idle = stream.lane().clock().nanoTime() - batch.activeNanos;
+        long idle = stream.services().clock().nanoTime() - batch.activeNanos;
         long left = quota.timeoutNanos() - idle;
         if (left > 0) {
             arm(batch, left);
@@ -182,7 +182,7 @@ final class AtomicBatches {
 
     private void end(AtomicBatch batch) {
         if (open.remove(batch.id, batch)) {
-            stream.lane().lane().timers().cancel(batch.timer);
+            stream.services().lane().timers().cancel(batch.timer);
             quota.release(batch.bytes);
             quota.closeAtomic();
         }

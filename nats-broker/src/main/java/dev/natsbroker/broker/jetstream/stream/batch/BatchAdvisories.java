@@ -29,9 +29,9 @@ final class BatchAdvisories {
         JsonWritable advisory = json -> {
             json.writeStartObject();
             json.writeStringProperty("type", "io.nats.jetstream.advisory.v1.stream_batch_abandoned");
-            json.writeStringProperty("id", new Nuid(stream.lane().random()).next());
+            json.writeStringProperty("id", new Nuid(stream.services().random()).next());
             json.writeStringProperty(
-                    "timestamp", GoJson.text(stream.lane().clock().now()));
+                    "timestamp", GoJson.text(stream.services().clock().now()));
             json.writeStringProperty("stream", stream.config().name());
             String domain = host.domain();
             if (domain != null) {

@@ -76,7 +76,7 @@ final class FastBatches {
     private FastBatch begin() {
         FastBatch batch = new FastBatch(reply.id(), reply, open.size() + 1);
         open.put(batch.id, batch);
-        batch.activeNanos = stream.lane().clock().nanoTime();
+        batch.activeNanos = stream.services().clock().nanoTime();
         arm(batch, quota.timeoutNanos());
         return batch;
     }
@@ -91,7 +91,7 @@ final class FastBatches {
             }
             incoming.rewrite(incoming.edit().remove(PublishHeader.REQUIRED_API_LEVEL.headerName()));
         }
-        batch.activeNanos = stream.lane().clock().nanoTime();
+        batch.activeNanos = stream.services().clock().nanoTime();
         if (reply.isPing()) {
             ping(batch, incoming);
         } else if (follows(batch, incoming)) {
@@ -227,11 +227,11 @@ final class FastBatches {
     }
 
     private void arm(FastBatch batch, long delayNanos) {
-        batch.timer = stream.lane().lane().timers().after(delayNanos, () -> checkIdle(batch));
+        batch.timer = stream.services().lane().timers().after(delayNanos, () -> checkIdle(batch));
     }
 
     private void checkIdle(FastBatch batch) {
-        long left = quota.timeoutNanos() - (stream.lane().clock().nanoTime() - batch.activeNanos);
+        long left = quota.timeoutNanos() - (stream.services().clock().nanoTime() - batch.activeNanos);
         if (left > 0) {
             arm(batch, left);
         } else {
@@ -241,7 +241,7 @@ final class FastBatches {
 
     private void end(FastBatch batch) {
         if (open.remove(batch.id, batch)) {
-            stream.lane().lane().timers().cancel(batch.timer);
+            stream.services().lane().timers().cancel(batch.timer);
             quota.closeFast();
         }
     }

@@ -80,7 +80,7 @@ public final class MessageIds {
         if (isOn()) {
             table.put(headers.bytes(), start, lastLength, sequence, dateNanos);
             if (timer == null) {
-                timer = stream.lane().lane().timers().after(windowNanos, this::release);
+                timer = stream.services().lane().timers().after(windowNanos, this::release);
             }
         }
     }
@@ -115,13 +115,13 @@ public final class MessageIds {
         expire(now);
         if (table.size() > 0 && !stream.isClosed()) {
             long delay = Math.max(LEAST_NANOS, firstStoredAt() + windowNanos - now);
-            timer = stream.lane().lane().timers().after(delay, this::release);
+            timer = stream.services().lane().timers().after(delay, this::release);
         }
     }
 
     /** Ends the timer. */
     public void stop() {
-        stream.lane().lane().timers().cancel(timer);
+        stream.services().lane().timers().cancel(timer);
         timer = null;
     }
 

@@ -40,7 +40,7 @@ public final class MessageTimes {
 
     public MessageTimes(StreamContext stream) {
         this.stream = stream;
-        this.clock = stream.lane().clock();
+        this.clock = stream.services().clock();
         this.watch = new ClockWatch(clock);
         this.base = clock.epochNanos() - clock.nanoTime();
     }

@@ -12,7 +12,7 @@ public interface ReadableStream {
     StreamConfig config();
 
     /** What the streams of the lane share. */
-    StreamServices lane();
+    StreamServices services();
 
     /** The account around the stream. */
     StreamHost host();

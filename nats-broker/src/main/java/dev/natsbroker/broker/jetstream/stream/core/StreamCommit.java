@@ -32,7 +32,7 @@ public final class StreamCommit implements CommitQueue.Waiting {
 
     public StreamCommit(StreamContext stream) {
         this.stream = stream;
-        this.queue = stream.lane().commits();
+        this.queue = stream.services().commits();
         this.acks = new PublishAcks(stream.host(), stream.config().name());
         this.memory = stream.config().storage() == StorageType.MEMORY
                 && !stream.host().isReplicated();

@@ -72,7 +72,7 @@ public final class StreamPurges {
     public CompletableFuture<Long> begin(byte[] filter, long below, long keep) {
         Running purge = new Running(filter, below, keep);
         running.add(purge);
-        stream.lane().work().begin(purge);
+        stream.services().work().begin(purge);
         return purge;
     }
 
@@ -89,7 +89,7 @@ public final class StreamPurges {
         CompletableFuture<Void> done = new CompletableFuture<>();
         told = done;
         int[] next = {0};
-        stream.lane().work().begin(work -> {
+        stream.services().work().begin(work -> {
             int left = work;
             boolean isMore = false;
             try {

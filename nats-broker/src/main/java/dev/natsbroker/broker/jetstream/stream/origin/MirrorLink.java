@@ -102,7 +102,7 @@ final class MirrorLink extends OriginLink {
         }
         incoming.takeCopy(message);
         stripHeaders(incoming);
-        transforms.apply(incoming.message(), stream.lane().random());
+        transforms.apply(incoming.message(), stream.services().random());
         try {
             stream.ingest().append(sequence, delivery.timeNanos(), incoming);
         } catch (StoreFullException e) {

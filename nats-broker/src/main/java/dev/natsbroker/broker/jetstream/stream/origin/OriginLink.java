@@ -67,8 +67,8 @@ abstract class OriginLink {
         this.stream = stream;
         this.source = source;
         this.transforms = new OriginTransforms(source);
-        this.names = new Nuid(stream.lane().random());
-        stream.lane().work().begin(transforms);
+        this.names = new Nuid(stream.services().random());
+        stream.services().work().begin(transforms);
     }
 
     /** What to ask the origin for now. */
@@ -99,7 +99,7 @@ abstract class OriginLink {
             delay = Math.max(0, RETRY_NANOS - (now() - askedNanos));
         }
         delay += Math.min(BACKOFF_NANOS * fails, BACKOFF_MAX_NANOS);
-        delay += JITTER_NANOS + stream.lane().random().nextLong(JITTER_NANOS);
+        delay += JITTER_NANOS + stream.services().random().nextLong(JITTER_NANOS);
         setup = timers().after(delay, this::connect);
     }
 
@@ -316,10 +316,10 @@ abstract class OriginLink {
     }
 
     private Timers timers() {
-        return stream.lane().lane().timers();
+        return stream.services().lane().timers();
     }
 
     private long now() {
-        return stream.lane().clock().nanoTime();
+        return stream.services().clock().nanoTime();
     }
 }

@@ -127,7 +127,7 @@ final class SourceLink extends OriginLink {
     boolean connected(OriginAnswer answer, String newIdentity) {
         boolean isOther = !newIdentity.isEmpty() && !identity.isEmpty() && !identity.equals(newIdentity);
         if (recreated || isOther) {
-            stream.lane()
+            stream.services()
                     .log()
                     .write(
                             ServerLog.Level.WARN,
@@ -179,7 +179,7 @@ final class SourceLink extends OriginLink {
         incoming.rewrite(incoming.edit()
                 .remove(PublishHeader.STREAM_SOURCE.headerName())
                 .add(PublishHeader.STREAM_SOURCE.headerName(), headerOf(target, sequence)));
-        transforms.apply(target, stream.lane().random());
+        transforms.apply(target, stream.services().random());
         Intake ingest = stream.ingest();
         ingest.transform(incoming);
         if (ingest.check(incoming) != null) {

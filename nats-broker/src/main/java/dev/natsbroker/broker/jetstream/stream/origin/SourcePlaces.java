@@ -59,9 +59,9 @@ final class SourcePlaces {
         }
         isDue = true;
         if (links.size() <= FEW) {
-            stream.lane().lane().execute(saving);
+            stream.services().lane().execute(saving);
         } else {
-            stream.lane().lane().timers().after(DELAY_OF_MANY_NANOS, saving);
+            stream.services().lane().timers().after(DELAY_OF_MANY_NANOS, saving);
         }
     }
 

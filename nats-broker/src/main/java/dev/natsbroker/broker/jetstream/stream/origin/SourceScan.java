@@ -60,7 +60,7 @@ final class SourceScan {
         }
         if (!wanted.isEmpty() && !cancelled) {
             long next = sequence;
-            stream.lane().lane().executeNext(() -> turn(next));
+            stream.services().lane().executeNext(() -> turn(next));
         } else if (!cancelled) {
             onEnd.run();
         }

@@ -63,9 +63,9 @@ final class DirectGetBatch {
     private void goOn(long pauseNanos) {
         isGoingOn = true;
         if (pauseNanos > 0) {
-            stream.lane().lane().timers().after(pauseNanos, this::step);
+            stream.services().lane().timers().after(pauseNanos, this::step);
         } else {
-            stream.lane().lane().executeNext(this::step);
+            stream.services().lane().executeNext(this::step);
         }
     }
 }

@@ -99,7 +99,7 @@ public final class ScheduleChecks {
             return null;
         }
         MessageSchedule schedule = parse(headers);
-        long now = stream.lane().clock().epochNanos();
+        long now = stream.services().clock().epochNanos();
         return schedule == null || schedule.repeats() && schedule.next(now, now) == MessageSchedule.NEVER
                 ? JetStreamError.MESSAGE_SCHEDULES_PATTERN_INVALID
                 : null;

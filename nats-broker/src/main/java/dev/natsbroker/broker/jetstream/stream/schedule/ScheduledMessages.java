@@ -53,7 +53,7 @@ public final class ScheduledMessages implements MessageSchedules {
         this.stream = stream;
         this.checks = new ScheduleChecks(stream);
         this.publish = new ScheduledPublish(stream);
-        this.watch = new ClockWatch(stream.lane().clock());
+        this.watch = new ClockWatch(stream.services().clock());
     }
 
     @Override
@@ -164,7 +164,7 @@ public final class ScheduledMessages implements MessageSchedules {
         }
         if (sequence > 0) {
             long next = sequence;
-            stream.lane().lane().executeNext(() -> scan(next));
+            stream.services().lane().executeNext(() -> scan(next));
         } else {
             if (store.lastTimeNanos() > now()) {
                 clockSet(0); // the clock stands earlier than in the life before
@@ -199,7 +199,7 @@ public final class ScheduledMessages implements MessageSchedules {
     }
 
     private void stop() {
-        stream.lane().lane().timers().cancel(timer);
+        stream.services().lane().timers().cancel(timer);
         timer = null;
     }
 
@@ -209,13 +209,13 @@ public final class ScheduledMessages implements MessageSchedules {
         if (moved != 0) {
             clockSet(moved);
         }
-        return stream.lane().clock().epochNanos();
+        return stream.services().clock().epochNanos();
     }
 
     private void clockSet(long movedNanos) {
         StoredMessage stored = new StoredMessage();
         PublishHeaders of = new PublishHeaders();
-        long now = stream.lane().clock().epochNanos();
+        long now = stream.services().clock().epochNanos();
         for (ScheduleTable.Entry entry : table.all()) {
             if (stream.store().read(entry.sequence(), stored)) {
                 of.scan(stored.buffer(), stored.headersOffset(), stored.headersLength());
@@ -235,7 +235,7 @@ public final class ScheduledMessages implements MessageSchedules {
         }
         stop();
         timerNanos = Math.max(first.dueNanos(), now + LEAST_NANOS);
-        timer = stream.lane().lane().timers().towards(timerNanos, this::fire);
+        timer = stream.services().lane().timers().towards(timerNanos, this::fire);
     }
 
     private void fire() {

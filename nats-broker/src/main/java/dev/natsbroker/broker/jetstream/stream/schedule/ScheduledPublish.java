@@ -42,7 +42,7 @@ final class ScheduledPublish {
         headers.scan(schedule.buffer(), schedule.headersOffset(), schedule.headersLength());
         MessageSchedule parsed = headers.hasValue(PublishHeader.SCHEDULE) ? ScheduleChecks.parse(headers) : null;
         byte[] target = headers.copy(PublishHeader.SCHEDULE_TARGET);
-        long now = stream.lane().clock().epochNanos();
+        long now = stream.services().clock().epochNanos();
         long next = parsed == null ? MessageSchedule.NEVER : parsed.next(entry.dueNanos(), now);
         if (parsed == null || next == MessageSchedule.NEVER || target.length == 0) {
             return false;
