@@ -202,7 +202,7 @@ final class PackageTable {
                 "jetstream.store",
                 "jetstream.journal",
                 "jetstream.rules",
-"jetstream.info",
+                "jetstream.info",
                 "jetstream.model",
                 "json",
                 "lane",
@@ -231,7 +231,7 @@ final class PackageTable {
                         "jetstream.store",
                         "jetstream.journal",
                         "jetstream.rules",
-"jetstream.info",
+                        "jetstream.info",
                         "jetstream.model"));
     }
 

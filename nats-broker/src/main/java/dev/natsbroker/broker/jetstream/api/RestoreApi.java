@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
+import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.json.JsonFields;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

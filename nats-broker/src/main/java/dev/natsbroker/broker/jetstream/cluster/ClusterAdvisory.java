@@ -2,9 +2,9 @@ package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.events.Advisory;
 import dev.natsbroker.broker.jetstream.engine.ServerNames;
-import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.info.PeerInfo;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

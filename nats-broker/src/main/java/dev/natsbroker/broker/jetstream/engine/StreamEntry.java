@@ -129,13 +129,17 @@ public final class StreamEntry {
             answer.completeExceptionally(JetStreamError.STREAM_NOT_FOUND.toException());
             return;
         }
-        now.stream().services().lane().ask(() -> question.apply(now.requireLed())).whenComplete((value, failure) -> {
-            if (failure == null) {
-                answer.complete(value);
-            } else {
-                answer.completeExceptionally(refusalOf(failure, now.stream()));
-            }
-        });
+        now.stream()
+                .services()
+                .lane()
+                .ask(() -> question.apply(now.requireLed()))
+                .whenComplete((value, failure) -> {
+                    if (failure == null) {
+                        answer.complete(value);
+                    } else {
+                        answer.completeExceptionally(refusalOf(failure, now.stream()));
+                    }
+                });
     }
 
     /** What a failed store could not do is refused, and no fault of the server's. */

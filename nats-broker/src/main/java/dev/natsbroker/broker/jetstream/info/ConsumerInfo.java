@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.jetstream.info;
 
-import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import static dev.natsbroker.broker.json.JsonType.BOOL;
 import static dev.natsbroker.broker.json.JsonType.DURATION;
 import static dev.natsbroker.broker.json.JsonType.INT;
@@ -10,6 +9,7 @@ import static dev.natsbroker.broker.json.JsonType.UINT64;
 import static dev.natsbroker.broker.json.JsonType.listOf;
 import static dev.natsbroker.broker.json.JsonType.pointerTo;
 
+import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.json.JsonType;
 import dev.natsbroker.broker.json.JsonWritable;

@@ -1,11 +1,11 @@
 package dev.natsbroker.broker.jetstream.info;
 
-import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import static dev.natsbroker.broker.json.JsonType.TEXT;
 import static dev.natsbroker.broker.json.JsonType.TIME;
 import static dev.natsbroker.broker.json.JsonType.listOf;
 import static dev.natsbroker.broker.json.JsonType.pointerTo;
 
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.json.JsonType;
 import dev.natsbroker.broker.json.JsonWritable;

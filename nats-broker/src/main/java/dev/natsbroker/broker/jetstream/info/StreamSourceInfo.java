@@ -1,14 +1,14 @@
 package dev.natsbroker.broker.jetstream.info;
 
-import dev.natsbroker.broker.jetstream.model.SubjectTransformConfig;
-import dev.natsbroker.broker.jetstream.model.ExternalStream;
-import dev.natsbroker.broker.jetstream.model.ApiError;
 import static dev.natsbroker.broker.json.JsonType.DURATION;
 import static dev.natsbroker.broker.json.JsonType.TEXT;
 import static dev.natsbroker.broker.json.JsonType.UINT64;
 import static dev.natsbroker.broker.json.JsonType.listOf;
 import static dev.natsbroker.broker.json.JsonType.pointerTo;
 
+import dev.natsbroker.broker.jetstream.model.ApiError;
+import dev.natsbroker.broker.jetstream.model.ExternalStream;
+import dev.natsbroker.broker.jetstream.model.SubjectTransformConfig;
 import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.json.JsonType;
 import dev.natsbroker.broker.json.JsonWritable;

@@ -26,7 +26,8 @@ public record LocalJournals(Disk disk, Path directory, JournalOptions options, S
     }
 
     @Override
-    public SharedLog open(int lane, long startPosition, JournalExecutor owner, LogListener listener) throws IOException {
+    public SharedLog open(int lane, long startPosition, JournalExecutor owner, LogListener listener)
+            throws IOException {
         return Journal.open(
                 disk, directory.resolve("lane-" + lane), startPosition, options, owner, sync, listener, reserve);
     }

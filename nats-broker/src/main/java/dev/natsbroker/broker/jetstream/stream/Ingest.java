@@ -99,7 +99,9 @@ public final class Ingest implements Intake {
         if (!toldFailure && stream.services().commits().failure() == null) { // that of a journal is known
             toldFailure = true;
             String name = stream.host().account() + " > " + stream.config().name();
-            stream.services().log().error("JetStream: stream '" + name + "' takes no more messages: " + cause.getMessage());
+            stream.services()
+                    .log()
+                    .error("JetStream: stream '" + name + "' takes no more messages: " + cause.getMessage());
         }
         refuse(message, stream.storeFailure());
     }

@@ -30,7 +30,8 @@ final class MemoryStores implements StreamStores {
     public CompletableFuture<Stream> open(JetStreamAccount account, StreamConfig config, Instant created) {
         StreamServices services = lanes.get(next++ % lanes.size());
         return services.lane()
-                .ask(() -> new Stream(services, hosts.apply(services, account), config, created, new MemoryStreamStore(next)));
+                .ask(() -> new Stream(
+                        services, hosts.apply(services, account), config, created, new MemoryStreamStore(next)));
     }
 
     @Override

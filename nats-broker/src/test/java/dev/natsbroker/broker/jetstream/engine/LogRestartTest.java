@@ -57,7 +57,9 @@ class LogRestartTest {
     }
 
     private static int laneOf(EngineLife server, String stream) {
-        var lane = Objects.requireNonNull(entry(server, stream).stream()).services().lane();
+        var lane = Objects.requireNonNull(entry(server, stream).stream())
+                .services()
+                .lane();
         return Integer.parseInt(lane.toString().substring("nats-js-".length()));
     }
 

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.jetstream.model;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.natsbroker.broker.jetstream.info.AccountInfo;
 import dev.natsbroker.broker.jetstream.info.AccountLimits;
 import dev.natsbroker.broker.jetstream.info.AccountTier;
@@ -10,8 +12,6 @@ import dev.natsbroker.broker.jetstream.info.PriorityGroupState;
 import dev.natsbroker.broker.jetstream.info.SequenceInfo;
 import dev.natsbroker.broker.jetstream.info.StreamInfo;
 import dev.natsbroker.broker.jetstream.info.StreamState;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.jetstream.rules.ConsumerConfigRules;
 import dev.natsbroker.broker.jetstream.rules.ServerLimits;

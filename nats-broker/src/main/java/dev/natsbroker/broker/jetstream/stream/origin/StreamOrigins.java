@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.jetstream.stream.origin;
 
+import dev.natsbroker.broker.jetstream.info.StreamSourceInfo;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamSource;
-import dev.natsbroker.broker.jetstream.info.StreamSourceInfo;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import java.util.ArrayList;
 import java.util.HashSet;
