@@ -61,7 +61,7 @@ final class ApiFixture implements AutoCloseable {
         lanes.add(new TestLane("streams-2", 2));
         MemoryStores stores = new MemoryStores(
                 List.of(lanes.get(1).shared, lanes.get(2).shared),
-                (lane, account) -> new TestHost(
+                (services, account) -> new TestHost(
                         options.domain(), account, accountNamed(account.name()), laneOf(services).router, services));
         meta = new RegistryContext(
                 control.lane,
