@@ -81,7 +81,7 @@ final class IdleCheck {
             return;
         }
         List<ConsumerInfo> infos = consumers.stream()
-                .lane()
+                .services()
                 .lane()
                 .ask(() -> consumers.all().stream()
                         .map(consumer -> consumer.info(consumer.config()))
