@@ -6,8 +6,8 @@ import dev.natsbroker.broker.connection.ClientSnapshot;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
+import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
-import dev.natsbroker.broker.jetstream.model.ConsumerInfo;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,7 +81,7 @@ final class IdleCheck {
             return;
         }
         List<ConsumerInfo> infos = consumers.stream()
-                .lane()
+                .services()
                 .lane()
                 .ask(() -> consumers.all().stream()
                         .map(consumer -> consumer.info(consumer.config()))

@@ -9,10 +9,10 @@ import dev.natsbroker.broker.jetstream.engine.ConsumerArchive;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamInfos;
 import dev.natsbroker.broker.jetstream.engine.StreamRestore;
+import dev.natsbroker.broker.jetstream.info.StreamInfo;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
-import dev.natsbroker.broker.jetstream.model.StreamInfo;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.stream.Stream;
@@ -214,7 +214,7 @@ final class RestoreReceiver {
     /** Messages at the end may have been deleted: their sequences are not given again. */
     private void skipToEnd(Stream stream) {
         if (lastSequence > stream.store().lastSequence()) {
-            stream.store().skipTo(lastSequence, stream.lane().clock().epochNanos());
+            stream.store().skipTo(lastSequence, stream.services().clock().epochNanos());
         }
     }
 

@@ -6,9 +6,9 @@ import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamInfos;
+import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.jetstream.model.StreamState;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.json.JsonType;
@@ -104,7 +104,7 @@ final class SnapshotApi {
                 consumers.stream().config(),
                 StreamInfos.state(consumers, false, ""),
                 archives,
-                consumers.stream().lane().clock().epochNanos());
+                consumers.stream().services().clock().epochNanos());
     }
 
     /**

@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
+import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
+import dev.natsbroker.broker.jetstream.info.SequenceInfo;
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
-import dev.natsbroker.broker.jetstream.model.ConsumerInfo;
-import dev.natsbroker.broker.jetstream.model.SequenceInfo;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
@@ -250,7 +250,7 @@ public final class Consumer implements StreamListener {
     private void schedule() {
         if (!scheduled) {
             scheduled = true;
-            context.stream.lane().lane().execute(round);
+            context.stream.services().lane().execute(round);
         }
     }
 
@@ -274,7 +274,7 @@ public final class Consumer implements StreamListener {
         requests.stalled(end == Delivery.End.STALLED);
         if (end == Delivery.End.YIELDED && !scheduled) {
             scheduled = true;
-            context.stream.lane().lane().executeNext(round);
+            context.stream.services().lane().executeNext(round);
         } else if (end == Delivery.End.DRAINED || end == Delivery.End.NO_RECEIVER) {
             requests.drained();
         }

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.LimitOptions;
-import dev.natsbroker.broker.jetstream.model.ClusterInfo;
+import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.OutboundMessage;
@@ -26,7 +26,7 @@ final class AccountOnLane implements StreamHost {
     private static final byte[] SID = {'0'};
 
     private final Account account;
-    private final JetStreamLane lane;
+    private final LaneResources lane;
     private final ServerNames server;
     private final LimitOptions limits;
     private final AccountResources resources;
@@ -38,7 +38,7 @@ final class AccountOnLane implements StreamHost {
 
     AccountOnLane(
             Account account,
-            JetStreamLane lane,
+            LaneResources lane,
             ServerNames server,
             LimitOptions limits,
             AccountResources resources,

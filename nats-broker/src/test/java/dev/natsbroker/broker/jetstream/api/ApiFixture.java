@@ -11,7 +11,7 @@ import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.stream.LaneFixture.Inbox;
 import dev.natsbroker.broker.jetstream.stream.LaneFixture.Received;
 import dev.natsbroker.broker.jetstream.stream.core.CommitQueue;
-import dev.natsbroker.broker.jetstream.stream.core.StreamLane;
+import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.LaneIntake;
 import dev.natsbroker.broker.message.DeliveryBatch;
@@ -61,8 +61,8 @@ final class ApiFixture implements AutoCloseable {
         lanes.add(new TestLane("streams-2", 2));
         MemoryStores stores = new MemoryStores(
                 List.of(lanes.get(1).shared, lanes.get(2).shared),
-                (lane, account) -> new TestHost(
-                        options.domain(), account, accountNamed(account.name()), laneOf(lane).router, lane));
+                (services, account) -> new TestHost(
+                        options.domain(), account, accountNamed(account.name()), laneOf(services).router, services));
         meta = new RegistryContext(
                 control.lane,
                 clock,
@@ -112,8 +112,8 @@ final class ApiFixture implements AutoCloseable {
         return account;
     }
 
-    private TestLane laneOf(StreamLane lane) {
-        return lanes.stream().filter(one -> one.shared == lane).findFirst().orElseThrow();
+    private TestLane laneOf(StreamServices services) {
+        return lanes.stream().filter(one -> one.shared == services).findFirst().orElseThrow();
     }
 
     /** Runs {@code question} on the control lane, and everything that it causes. */
@@ -227,13 +227,13 @@ final class ApiFixture implements AutoCloseable {
         private final Lane lane;
         private final LaneIntake intake;
         private final Router router;
-        private final StreamLane shared;
+        private final StreamServices shared;
 
         TestLane(String name, int index) {
             lane = Lane.start(name, clock, failure -> failures.add(failure.toString()));
             intake = new LaneIntake(lane, 100_000, 128L << 20, (receiver, failure) -> failures.add(failure.toString()));
             router = new Router(new DeliveryBatch(index, () -> {}), new Random(index));
-            shared = new StreamLane(
+            shared = new StreamServices(
                     lane,
                     intake,
                     new CommitQueue(failure -> failures.add(failure.toString())),

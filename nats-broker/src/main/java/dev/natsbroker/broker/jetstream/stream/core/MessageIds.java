@@ -80,7 +80,7 @@ public final class MessageIds {
         if (isOn()) {
             table.put(headers.bytes(), start, lastLength, sequence, dateNanos);
             if (timer == null) {
-                timer = stream.lane().lane().timers().after(windowNanos, this::release);
+                timer = stream.services().lane().timers().after(windowNanos, this::release);
             }
         }
     }
@@ -115,13 +115,13 @@ public final class MessageIds {
         expire(now);
         if (table.size() > 0 && !stream.isClosed()) {
             long delay = Math.max(LEAST_NANOS, firstStoredAt() + windowNanos - now);
-            timer = stream.lane().lane().timers().after(delay, this::release);
+            timer = stream.services().lane().timers().after(delay, this::release);
         }
     }
 
     /** Ends the timer. */
     public void stop() {
-        stream.lane().lane().timers().cancel(timer);
+        stream.services().lane().timers().cancel(timer);
         timer = null;
     }
 
@@ -168,9 +168,9 @@ public final class MessageIds {
     private void readMessages(long from, long to) {
         StreamStore store = stream.store();
         StoredMessage message = new StoredMessage();
-        long behind = to + 1;
+        long end = to + 1;
         for (long sequence = store.nextMatching(SubjectFilter.ALL, from);
-                sequence > 0 && sequence < behind;
+                sequence > 0 && sequence < end;
                 sequence = store.nextMatching(SubjectFilter.ALL, sequence + 1)) {
             if (store.read(sequence, message)) {
                 byte[] id = idOf(message);

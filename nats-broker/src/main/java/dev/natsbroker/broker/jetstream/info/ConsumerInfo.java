@@ -1,4 +1,4 @@
-package dev.natsbroker.broker.jetstream.model;
+package dev.natsbroker.broker.jetstream.info;
 
 import static dev.natsbroker.broker.json.JsonType.BOOL;
 import static dev.natsbroker.broker.json.JsonType.DURATION;
@@ -9,6 +9,7 @@ import static dev.natsbroker.broker.json.JsonType.UINT64;
 import static dev.natsbroker.broker.json.JsonType.listOf;
 import static dev.natsbroker.broker.json.JsonType.pointerTo;
 
+import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.json.JsonType;
 import dev.natsbroker.broker.json.JsonWritable;
@@ -60,7 +61,7 @@ public record ConsumerInfo(
             .field("stream_name", TEXT, ConsumerInfo::stream)
             .field("name", TEXT, ConsumerInfo::name)
             .field("created", TIME, ConsumerInfo::created)
-            .optional("config", pointerTo(ConsumerConfigJson.TYPE), ConsumerInfo::config)
+            .optional("config", pointerTo(ConsumerConfig.jsonType()), ConsumerInfo::config)
             .field("delivered", SequenceInfo.JSON, ConsumerInfo::delivered)
             .field("ack_floor", SequenceInfo.JSON, ConsumerInfo::ackFloor)
             .field("num_ack_pending", INT, ConsumerInfo::numAckPending)
