@@ -150,6 +150,12 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
                         .inform(info ->
                                 info.with("connect_urls", own.clients()).with("ws_connect_urls", own.webSocket()));
             }
+            if (!options.leafNodes().noAdvertise()) { // a nats-server takes exactly one
+                routes.routes()
+                        .inform(info -> info.with(
+                                "leafnode_urls",
+                                ownLeafNodeUrls().stream().limit(1).toList()));
+            }
             routes.start();
         }
         if (gateways != null) {
@@ -163,15 +169,14 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
             gateways.start();
         }
         if (leafNodes != null) {
-            InetSocketAddress address = leafNodes.address();
-            leafNodes.start(
-                    address == null
-                            ? List.of()
-                            : ClientAddresses.of(
-                                    options.leafNodes().advertise(),
-                                    options.leafNodes().host(),
-                                    address.getPort()));
+            leafNodes.start(ownLeafNodeUrls());
         }
+    }
+
+    private List<String> ownLeafNodeUrls() {
+        LeafNodeOptions options = broker.options().leafNodes();
+        InetSocketAddress address = leafNodeAddress();
+        return address == null ? List.of() : ClientAddresses.of(options.advertise(), options.host(), address.getPort());
     }
 
     private Addresses ownAddresses(BrokerOptions options) {
@@ -243,6 +248,13 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
         if (!changed.equals(others) && !broker.options().cluster().noAdvertise()) {
             others = changed;
             broker.clusterChanged();
+        }
+    }
+
+    @Override
+    public void leafNodeUrlsChanged(List<String> urls) {
+        if (leafNodes != null && !broker.options().leafNodes().noAdvertise()) {
+            leafNodes.nodes().advertise(urls);
         }
     }
 

@@ -41,7 +41,9 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
         implements LinkOwner, Inbound.Reader, TlsCandidate, FramePeer {
     private final long id;
     private final String kind;
-    private final PeerHost host; private final InterestBudget interestBudget = new InterestBudget(error -> fail(error, CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED));
+    private final PeerHost host;
+    private final InterestBudget interestBudget =
+            new InterestBudget(error -> fail(error, CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED));
     private final PeerLimits limits;
     private final LoopContext loop;
     private final OutboundLink link;
@@ -399,9 +401,11 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
     // ---- who it is ----
 
     /** The memory for the other server's subscriptions. */
-public InterestBudget interestBudget() { return interestBudget; }
+    public InterestBudget interestBudget() {
+        return interestBudget;
+    }
 
-/** The loop that owns the connection. */
+    /** The loop that owns the connection. */
     public LoopContext loop() {
         return loop;
     }

@@ -24,21 +24,26 @@ public final class RemoteInterest {
 
     private final Interest interest;
     private final LinkSink link;
-    private final LoopContext loop; private final InterestBudget budget;
+    private final LoopContext loop;
+    private final InterestBudget budget;
     private final Map<InterestKey, Subscription> subscriptions = new ConcurrentHashMap<>();
 
     /** @param link takes the messages for those who listen there */
     public RemoteInterest(Interest interest, LinkSink link, PeerConnection connection) {
         this.interest = interest;
         this.link = link;
-        this.loop = connection.loop(); this.budget = connection.interestBudget();
+        this.loop = connection.loop();
+        this.budget = connection.interestBudget();
     }
 
     /** So many listen there. */
     public void set(PeerInterest said) {
         InterestKey key = new InterestKey(said.subject(), said.queue(), said.origin());
         Subscription present = subscriptions.get(key);
-        if (present == null) { if (!budget.reserve(key)) { return; }
+        if (present == null) {
+            if (!budget.reserve(key)) {
+                return;
+            }
             Subscription added = new Subscription(link, said.subject(), said.queue(), NO_SID, said.origin());
             added.weight(said.members());
             interest.add(added); // first: what monitoring shows is in force
@@ -51,7 +56,9 @@ public final class RemoteInterest {
     /** Nobody listens there any more. */
     public void remove(PeerInterest said) {
         InterestKey key = new InterestKey(said.subject(), said.queue(), said.origin());
-Subscription gone = subscriptions.remove(key); if (gone != null) { budget.release(key);
+        Subscription gone = subscriptions.remove(key);
+        if (gone != null) {
+            budget.release(key);
             interest.remove(gone);
         }
     }
@@ -80,14 +87,16 @@ Subscription gone = subscriptions.remove(key); if (gone != null) { budget.releas
     /** Hands everything to {@code successor}: the account here is another one now, and the other server will not say it again. */
     public void moveTo(RemoteInterest successor) {
         List<Subscription> moving = List.copyOf(subscriptions.values());
-clear();
-moving.forEach(each -> successor.set(new PeerInterest(each.origin(), null, each.subject(), each.queue(), each.weight())));
+        clear();
+        moving.forEach(each ->
+                successor.set(new PeerInterest(each.origin(), null, each.subject(), each.queue(), each.weight())));
     }
 
     /** The connection has ended: forgets everything, many subscriptions in steps. */
     public void clear() {
         List<Subscription> gone = new ArrayList<>(subscriptions.values());
-        subscriptions.keySet().forEach(budget::release); subscriptions.clear();
+        subscriptions.keySet().forEach(budget::release);
+        subscriptions.clear();
         gone.forEach(Subscription::close); // publishers pass over them from now on
         removeFrom(gone, 0);
     }

@@ -12,13 +12,14 @@ import java.util.Map;
  * configuration, or be found when its first client signs in. Owned by the loop of the connection.
  */
 public final class UnknownAccounts {
-    
 
     private final Map<String, Map<InterestKey, PeerInterest>> accounts = new HashMap<>();
     private final InterestBudget budget;
 
-/** Those of {@code connection}. */
-public UnknownAccounts(PeerConnection connection) { this.budget = connection.interestBudget(); }
+    /** Those of {@code connection}. */
+    public UnknownAccounts(PeerConnection connection) {
+        this.budget = connection.interestBudget();
+    }
 
     private static InterestKey keyOf(PeerInterest interest) {
         return new InterestKey(interest.subject(), interest.queue(), interest.origin());
@@ -27,7 +28,8 @@ public UnknownAccounts(PeerConnection connection) { this.budget = connection.int
     /** Somebody listens there. */
     public void set(String account, PeerInterest interest) {
         InterestKey key = keyOf(interest);
-if (accounts.getOrDefault(account, Map.of()).containsKey(key) || budget.reserve(key)) { accounts.computeIfAbsent(account, missing -> new HashMap<>()).put(key, interest);
+        if (accounts.getOrDefault(account, Map.of()).containsKey(key) || budget.reserve(key)) {
+            accounts.computeIfAbsent(account, missing -> new HashMap<>()).put(key, interest);
         }
     }
 

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param denyExports subjects whose messages do not go there
  * @param shuffles whether the URLs are tried in random order
  * @param isolates whether the other server is not told of this server's other leaf nodes
+ * @param requestsIsolation whether this server asks not to hear of the other one's other leaf nodes
  * @param ignoresDiscovered whether only the URLs above are tried, and none that the other server tells of
  */
 public record LeafRemoteOptions(
@@ -30,6 +31,7 @@ public record LeafRemoteOptions(
         List<String> denyExports,
         boolean shuffles,
         boolean isolates,
+        boolean requestsIsolation,
         boolean ignoresDiscovered) {
 
     /** Copies the lists. */
@@ -70,6 +72,7 @@ public record LeafRemoteOptions(
         private List<String> denyExports = List.of();
         private boolean shuffles = true;
         private boolean isolates;
+        private boolean requestsIsolation;
         private boolean ignoresDiscovered;
 
         private Builder(List<ServerUrl> urls) {
@@ -121,6 +124,11 @@ public record LeafRemoteOptions(
             return this;
         }
 
+        public Builder requestsIsolation(boolean requestsIsolation) {
+            this.requestsIsolation = requestsIsolation;
+            return this;
+        }
+
         public Builder ignoresDiscovered(boolean ignoresDiscovered) {
             this.ignoresDiscovered = ignoresDiscovered;
             return this;
@@ -139,6 +147,7 @@ public record LeafRemoteOptions(
                     denyExports,
                     shuffles,
                     isolates,
+                    requestsIsolation,
                     ignoresDiscovered);
         }
     }

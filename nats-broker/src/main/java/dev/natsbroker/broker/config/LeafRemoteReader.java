@@ -100,7 +100,8 @@ final class LeafRemoteReader {
             case "deny_imports", "deny_import" -> options.denyImports(PermissionsReader.subjects(value, false));
             case "deny_exports", "deny_export" -> options.denyExports(PermissionsReader.subjects(value, false));
             case "no_randomize", "dont_randomize" -> options.shuffles(!value.bool());
-            case "isolate_leafnode_interest", "isolate", "request_isolation" -> options.isolates(value.bool());
+            case "isolate_leafnode_interest", "isolate" -> options.isolates(value.bool());
+            case "request_isolation" -> options.requestsIsolation(value.bool());
             case "ignore_discovered_servers" -> options.ignoresDiscovered(value.bool());
             case "disabled" -> draft.isDisabled = value.bool();
             case "compression",

@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.connection;
 
-import dev.natsbroker.broker.message.Digits;
 import dev.natsbroker.broker.link.Chunk;
 import dev.natsbroker.broker.link.Staging;
+import dev.natsbroker.broker.message.Digits;
 import dev.natsbroker.broker.message.Message;
 import java.nio.charset.StandardCharsets;
 

@@ -16,10 +16,10 @@ final class ClaimShapes {
         require(nats, JsonNodeType.ARRAY, "signing_keys", "imports", "exports");
         require(nats.path("authorization"), JsonNodeType.ARRAY, "auth_users");
         requireOfLimits(nats.path("limits"));
-requireMembers(nats, JsonNodeType.NUMBER, "revocations");
-requireMembers(nats, JsonNodeType.OBJECT, "imports", "exports");
-nats.path("exports").forEach(ClaimShapes::requireOfExport);
-requireOfUser(nats);
+        requireMembers(nats, JsonNodeType.NUMBER, "revocations");
+        requireMembers(nats, JsonNodeType.OBJECT, "imports", "exports");
+        nats.path("exports").forEach(ClaimShapes::requireOfExport);
+        requireOfUser(nats);
         requireOfUser(nats.path("default_permissions"));
         for (JsonNode key : nats.path("signing_keys")) {
             require(key, JsonNodeType.OBJECT, "template");
@@ -28,23 +28,24 @@ requireOfUser(nats);
     }
 
     private static void requireOfExport(JsonNode export) {
-require(export, JsonNodeType.BOOLEAN, "token_req");
-require(export, JsonNodeType.NUMBER, "account_token_position");
-require(export, JsonNodeType.OBJECT, "revocations");
-requireMembers(export, JsonNodeType.NUMBER, "revocations");
-}
+        require(export, JsonNodeType.BOOLEAN, "token_req");
+        require(export, JsonNodeType.NUMBER, "account_token_position");
+        require(export, JsonNodeType.OBJECT, "revocations");
+        requireMembers(export, JsonNodeType.NUMBER, "revocations");
+    }
 
-private static void requireOfLimits(JsonNode limits) {
-require(limits, JsonNodeType.NUMBER, "subs", "data", "payload", "imports", "exports", "conn", "leaf");
-require(limits, JsonNodeType.NUMBER, "mem_storage", "disk_storage", "streams", "consumer", "max_ack_pending");
-require(limits, JsonNodeType.NUMBER, "mem_max_stream_bytes", "disk_max_stream_bytes");
-require(limits, JsonNodeType.BOOLEAN, "wildcards", "disallow_bearer", "max_bytes_required");
-require(limits, JsonNodeType.OBJECT, "tiered_limits");
-requireMembers(limits, JsonNodeType.OBJECT, "tiered_limits");
-limits.path("tiered_limits").forEach(ClaimShapes::requireOfLimits);
-}
+    private static void requireOfLimits(JsonNode limits) {
+        require(limits, JsonNodeType.NUMBER, "subs", "data", "payload", "imports", "exports", "conn", "leaf");
+        require(limits, JsonNodeType.NUMBER, "mem_storage", "disk_storage", "streams", "consumer", "max_ack_pending");
+        require(limits, JsonNodeType.NUMBER, "mem_max_stream_bytes", "disk_max_stream_bytes");
+        require(limits, JsonNodeType.BOOLEAN, "wildcards", "disallow_bearer", "max_bytes_required");
+        require(limits, JsonNodeType.OBJECT, "tiered_limits");
+        requireMembers(limits, JsonNodeType.OBJECT, "tiered_limits");
+        limits.path("tiered_limits").forEach(ClaimShapes::requireOfLimits);
+    }
 
-private static void requireOfUser(JsonNode user) { require(user, JsonNodeType.NUMBER, "subs", "data", "payload");
+    private static void requireOfUser(JsonNode user) {
+        require(user, JsonNodeType.NUMBER, "subs", "data", "payload");
         require(user, JsonNodeType.OBJECT, "pub", "sub", "resp");
         require(user, JsonNodeType.ARRAY, "times", "allowed_connection_types");
         require(user.path("pub"), JsonNodeType.ARRAY, "allow", "deny");
@@ -53,13 +54,20 @@ private static void requireOfUser(JsonNode user) { require(user, JsonNodeType.NU
 
     private static void require(JsonNode parent, JsonNodeType type, String... names) {
         for (String name : names) {
-            requireType(parent.path(name), type, "the claim " + name); } }
+            requireType(parent.path(name), type, "the claim " + name);
+        }
+    }
 
-private static void requireMembers(JsonNode parent, JsonNodeType type, String... names) {
-for (String name : names) { parent.path(name).forEach(member -> requireType(member, type, "each member of the claim " + name)); }
-}
+    private static void requireMembers(JsonNode parent, JsonNodeType type, String... names) {
+        for (String name : names) {
+            parent.path(name).forEach(member -> requireType(member, type, "each member of the claim " + name));
+        }
+    }
 
-private static void requireType(JsonNode value, JsonNodeType type, String what) {
-if (!value.isMissingNode() && !value.isNull() && value.getNodeType() != type) {
-throw new InvalidTokenException(what + " has to be a JSON " + type.name().toLowerCase(Locale.ROOT)); } }
+    private static void requireType(JsonNode value, JsonNodeType type, String what) {
+        if (!value.isMissingNode() && !value.isNull() && value.getNodeType() != type) {
+            throw new InvalidTokenException(
+                    what + " has to be a JSON " + type.name().toLowerCase(Locale.ROOT));
+        }
+    }
 }

@@ -31,7 +31,8 @@ record Token(
         long notBefore,
         long expires,
         JsonNode nats) {
-    private static final String ALGORITHM = "ed25519-nkey"; private static final int LENGTH_MAX = 1 << 20;
+    private static final String ALGORITHM = "ed25519-nkey";
+    private static final int LENGTH_MAX = 1 << 20;
 
     /** The kinds of tokens, with the key that each is about. */
     enum Kind {
@@ -83,8 +84,11 @@ record Token(
 
     /** Reads a token whose signature was found right before: checking it again for many clients would hold up their event loops. */
     static Token readAgain(String text, Kind kind) {
-        if (text.length() > LENGTH_MAX) { throw new InvalidTokenException("token size " + text.length() + " exceeds maximum of " + LENGTH_MAX + " bytes: token too large"); }
-String[] parts = parts(text);
+        if (text.length() > LENGTH_MAX) {
+            throw new InvalidTokenException(
+                    "token size " + text.length() + " exceeds maximum of " + LENGTH_MAX + " bytes: token too large");
+        }
+        String[] parts = parts(text);
         if (parts.length != 3) {
             throw new InvalidTokenException("expected 3 chunks");
         }

@@ -109,11 +109,15 @@ public final class Inbound {
             return;
         }
         ReadTime time = loop.router().time();
-time.beginRead();
-try { int used = reader.decode(bytes, length);
-        if (used < length && !reader.isClosing()) {
-            hold(bytes, used, length);
-        } } finally { time.endRead(); }
+        time.beginRead();
+        try {
+            int used = reader.decode(bytes, length);
+            if (used < length && !reader.isClosing()) {
+                hold(bytes, used, length);
+            }
+        } finally {
+            time.endRead();
+        }
     }
 
     private void serveReceivers() {

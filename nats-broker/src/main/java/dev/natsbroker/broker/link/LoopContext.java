@@ -179,7 +179,7 @@ public final class LoopContext implements LaneHost {
         return counters;
     }
 
-    /** Who is told of revoked certificates of the loop's connections. */
+    /** Who is notified of revoked certificates of the loop's connections. */
     public RevocationWatcher revocations() {
         return revocations;
     }

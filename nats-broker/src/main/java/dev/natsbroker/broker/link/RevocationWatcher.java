@@ -2,7 +2,7 @@ package dev.natsbroker.broker.link;
 
 import java.security.cert.X509Certificate;
 
-/** Is told what OCSP says against the certificates of those who connect. Called on any thread: must not wait. */
+/** Is notified of what OCSP says against the certificates of those who connect. Called on any thread: must not wait. */
 public interface RevocationWatcher {
     /** Nobody. */
     RevocationWatcher NONE = new RevocationWatcher() {};

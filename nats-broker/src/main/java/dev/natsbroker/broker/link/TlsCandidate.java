@@ -40,6 +40,6 @@ public interface TlsCandidate {
         return "Client";
     }
 
-    /** Who is told what speaks against its certificates. */
+    /** Who is notified of what speaks against its certificates. */
     RevocationWatcher revocations();
 }

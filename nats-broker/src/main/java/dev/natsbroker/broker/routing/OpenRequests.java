@@ -2,7 +2,6 @@ package dev.natsbroker.broker.routing;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.message.Message;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,13 +24,13 @@ final class OpenRequests {
     static final long NONE = -1;
 
     private static final int FEW_SLOTS = 16;
-private static final int MANY_SLOTS = 1024;
+    private static final int MANY_SLOTS = 1024;
 
-/** The bit of a number that says that its slot is one of the many. The bits above it name the slot. */
-private static final long OF_MANY = 2;
+    /** The bit of a number that says that its slot is one of the many. The bits above it name the slot. */
+    private static final long OF_MANY = 2;
 
-private static final int KIND_BITS = 2;
-private static final int DRAWS = 8;
+    private static final int KIND_BITS = 2;
+    private static final int DRAWS = 8;
 
     /** More than one, so that looking keeps up with adding. */
     private static final int LOOKS_FOR_OVERDUE = 3;
@@ -45,9 +44,9 @@ private static final int DRAWS = 8;
     private final Queue<OpenRequest> turns = new ConcurrentLinkedQueue<>();
 
     /** Set once the few slots were crowded; a quiet service never fills the many. */
-private volatile boolean isBusy;
+    private volatile boolean isBusy;
 
-/** @param numbers how many numbers there are; a multiple of four */
+    /** @param numbers how many numbers there are; a multiple of four */
     OpenRequests(long numbers) {
         this.numbers = numbers;
     }
@@ -56,31 +55,37 @@ private volatile boolean isBusy;
     long addToSlot(Message request, Account requester, ServiceResponses.Terms terms, long now, RandomGenerator random) {
         forgetOverdue(now);
         for (int draw = 0; draw < DRAWS; draw++) {
-            long number = (random.nextLong(numbers) & (-1L << KIND_BITS)) | (isBusy ? OF_MANY : 0); OpenRequest slot = takeFreeSlot(number, requester, terms, now);
+            long number = (random.nextLong(numbers) & (-1L << KIND_BITS)) | (isBusy ? OF_MANY : 0);
+            OpenRequest slot = takeFreeSlot(number, requester, terms, now);
             if (slot != null) {
                 slot.requester = requester;
                 slot.terms = terms;
                 slot.replyTo(request.buffer(), request.replyOffset(), request.replyLength(), now);
                 slot.number.setRelease(number);
-return number;
-} }
-isBusy = true;
-return NONE; }
+                return number;
+            }
+        }
+        isBusy = true;
+        return NONE;
+    }
 
-private @Nullable OpenRequest takeFreeSlot(long number, Account requester, ServiceResponses.Terms terms, long now) {
-int index = slotOf(number);
-OpenRequest slot = slots.get(index);
-if (slot == null) { OpenRequest made = new OpenRequest(requester, terms); return slots.compareAndSet(index, null, made) ? made : null; }
-long present = slot.number.get();
-boolean isFree = present == NONE || (present != TAKEN && slot.isOverdue(now));
-return isFree && slot.number.compareAndSet(present, TAKEN) ? slot : null;
-}
+    private @Nullable OpenRequest takeFreeSlot(long number, Account requester, ServiceResponses.Terms terms, long now) {
+        int index = slotOf(number);
+        OpenRequest slot = slots.get(index);
+        if (slot == null) {
+            OpenRequest made = new OpenRequest(requester, terms);
+            return slots.compareAndSet(index, null, made) ? made : null;
+        }
+        long present = slot.number.get();
+        boolean isFree = present == NONE || (present != TAKEN && slot.isOverdue(now));
+        return isFree && slot.number.compareAndSet(present, TAKEN) ? slot : null;
+    }
 
-/** A number has one slot, so two open requests never have the same number. */
-private static int slotOf(long number) {
-int bits = (int) (number >> KIND_BITS);
-return (number & OF_MANY) == 0 ? bits & (FEW_SLOTS - 1) : FEW_SLOTS + (bits & (MANY_SLOTS - 1));
-} 
+    /** A number has one slot, so two open requests never have the same number. */
+    private static int slotOf(long number) {
+        int bits = (int) (number >> KIND_BITS);
+        return (number & OF_MANY) == 0 ? bits & (FEW_SLOTS - 1) : FEW_SLOTS + (bits & (MANY_SLOTS - 1));
+    }
 
     /** Notes any request, and returns its number. */
     long add(OpenRequest request, RandomGenerator random) {

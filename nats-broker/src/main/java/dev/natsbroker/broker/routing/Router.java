@@ -27,7 +27,8 @@ public final class Router {
     private final RandomGenerator random;
     private final WideDelivery wide;
     private final Tracing tracing;
-    private final Crossings crossings = new Crossings(); private final ReadTime time = new ReadTime();
+    private final Crossings crossings = new Crossings();
+    private final ReadTime time = new ReadTime();
     private final Map<Account, RouteCache> caches = new IdentityHashMap<>();
 
     /** A router for the thread that owns {@code batch}; {@code random} picks queue members. */
@@ -54,9 +55,11 @@ public final class Router {
     }
 
     /** The time of this thread's messages. */
-public ReadTime time() { return time; }
+    public ReadTime time() {
+        return time;
+    }
 
-/** Chance, for this thread. */
+    /** Chance, for this thread. */
     RandomGenerator random() {
         return random;
     }

@@ -108,7 +108,8 @@ public final class ServiceResponses implements AccountBridge {
             Terms terms,
             ServiceLatency.@Nullable Measurement measurement,
             Router router) {
-        listen(); long now = router.time().nanoTime(clock);
+        listen();
+        long now = router.time().nanoTime(clock);
         long ofSlot = terms.isSingle() && measurement == null
                 ? open.addToSlot(request, requester, terms, now, router.random())
                 : OpenRequests.NONE;

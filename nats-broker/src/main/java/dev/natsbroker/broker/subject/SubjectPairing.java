@@ -1,10 +1,10 @@
 package dev.natsbroker.broker.subject;
 
-import java.util.stream.IntStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,11 +16,16 @@ public final class SubjectPairing {
     private static final byte[] REST = {'>'};
 
     private final Side from;
-    private final Side to; private final boolean keepsSubjects;
+    private final Side to;
+    private final boolean keepsSubjects;
 
     private SubjectPairing(Side from, Side to) {
         this.from = from;
-        this.to = to; this.keepsSubjects = to.wildcards > 0 && Arrays.equals(from.pattern, to.pattern) && Arrays.equals(from.numbers, to.numbers) && !from.repeatsWildcard();
+        this.to = to;
+        this.keepsSubjects = to.wildcards > 0
+                && Arrays.equals(from.pattern, to.pattern)
+                && Arrays.equals(from.numbers, to.numbers)
+                && !from.repeatsWildcard();
     }
 
     /**
@@ -66,7 +71,11 @@ public final class SubjectPairing {
     }
 
     /** The same without garbage: writes the subject into {@code target}, which has {@link #roomFor} it, and returns its length. */
-    public int map(byte[] subject, int offset, int length, byte[] target) { if (keepsSubjects) { System.arraycopy(subject, offset, target, 0, length); return length; }
+    public int map(byte[] subject, int offset, int length, byte[] target) {
+        if (keepsSubjects) {
+            System.arraycopy(subject, offset, target, 0, length);
+            return length;
+        }
         int end = offset + length;
         int at = 0;
         for (int i = 0; i < to.shown.length; i++) {
@@ -239,9 +248,12 @@ public final class SubjectPairing {
             return Arrays.copyOf(named, count);
         }
 
-        boolean repeatsWildcard() { int[] named = sortedNumbers(); return IntStream.range(1, named.length).anyMatch(i -> named[i] == named[i - 1]); }
+        boolean repeatsWildcard() {
+            int[] named = sortedNumbers();
+            return IntStream.range(1, named.length).anyMatch(i -> named[i] == named[i - 1]);
+        }
 
-int indexOf(int number) {
+        int indexOf(int number) {
             for (int i = 0; i < numbers.length; i++) {
                 if (numbers[i] == number) {
                     return i;

@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
 
 /** A broker with JetStream in a process of its own, to be killed. */
 final class BrokerProcess implements AutoCloseable {
-    private static final String READY = "READY "; private static final String IN_CLUSTER = "--cluster";
+    private static final String READY = "READY ";
+    private static final String IN_CLUSTER = "--cluster";
 
     private final Process process;
     private final int port;
@@ -28,12 +29,16 @@ final class BrokerProcess implements AutoCloseable {
     }
 
     /** The same with an option for its JVM. */
-    static BrokerProcess start(Path store, String option) throws IOException { return launch(store.toString(), option); }
+    static BrokerProcess start(Path store, String option) throws IOException {
+        return launch(store.toString(), option);
+    }
 
-/** Starts one of the cluster {@code C}, without JetStream; {@link #uri} names its port for routes. */
-static BrokerProcess startInCluster(String option) throws IOException { return launch(IN_CLUSTER, option); }
+    /** Starts one of the cluster {@code C}, without JetStream; {@link #uri} names its port for routes. */
+    static BrokerProcess startInCluster(String option) throws IOException {
+        return launch(IN_CLUSTER, option);
+    }
 
-private static BrokerProcess launch(String argument, String option) throws IOException {
+    private static BrokerProcess launch(String argument, String option) throws IOException {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:+UseSerialGC",
@@ -41,7 +46,8 @@ private static BrokerProcess launch(String argument, String option) throws IOExc
                         "-cp",
                         System.getProperty("java.class.path"),
                         BrokerProcess.class.getName(),
-                        argument).redirectError(ProcessBuilder.Redirect.DISCARD)
+                        argument)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         BufferedReader output =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
@@ -57,10 +63,14 @@ private static BrokerProcess launch(String argument, String option) throws IOExc
     /** What the process does. */
     public static void main(String[] arguments) throws InterruptedException {
         boolean isInCluster = arguments[0].equals(IN_CLUSTER);
-var options = BrokerOptions.builder().host("127.0.0.1").port(0);
-if (isInCluster) { options.cluster(cluster -> cluster.name("C").host("127.0.0.1").port(-1)); } else { options.jetStream(js -> js.enabled(true).storeDirectory(Path.of(arguments[0]))); }
-NatsBroker broker = NatsBroker.start(options.build());
-System.out.println(READY + (isInCluster ? broker.clusterUri() : broker.clientUri()).getPort());
+        var options = BrokerOptions.builder().host("127.0.0.1").port(0);
+        if (isInCluster) {
+            options.cluster(cluster -> cluster.name("C").host("127.0.0.1").port(-1));
+        } else {
+            options.jetStream(js -> js.enabled(true).storeDirectory(Path.of(arguments[0])));
+        }
+        NatsBroker broker = NatsBroker.start(options.build());
+        System.out.println(READY + (isInCluster ? broker.clusterUri() : broker.clientUri()).getPort());
         broker.awaitStopped(null);
     }
 

@@ -1,13 +1,9 @@
 package dev.natsbroker.broker.client;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.util.stream.IntStream;
-import dev.natsbroker.broker.conformance.RawClient;
-import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.natsbroker.broker.conformance.RawClient;
 import io.nats.client.Connection;
 import io.nats.client.JetStream;
 import io.nats.client.JetStreamApiException;
@@ -24,9 +20,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A broker whose JVM has little memory refuses and cuts off before it ends, and goes on. */
 @Timeout(120)
@@ -111,27 +111,39 @@ class LittleMemoryTest {
         return socket;
     }
 
-@ParameterizedTest @ValueSource(strings = {"$G", "UNKNOWN"})
-void shouldCutOffAServerThatAnnouncesAMillionSubjects(String account) throws IOException {
-try (BrokerProcess broker = BrokerProcess.startInCluster(LITTLE); RawClient modest = route(broker, "modest"); RawClient greedy = route(broker, "greedy")) {
-int sent = 0;
-while (sent < 1_000_000 && greedy.trySend(interest("RS+ " + account, sent))) { sent += 1_000; }
-greedy.drainUntilClosed();
+    @ParameterizedTest
+    @ValueSource(strings = {"$G", "UNKNOWN"})
+    void shouldCutOffAServerThatAnnouncesAMillionSubjects(String account) throws IOException {
+        try (BrokerProcess broker = BrokerProcess.startInCluster(LITTLE);
+                RawClient modest = route(broker, "modest");
+                RawClient greedy = route(broker, "greedy")) {
+            int sent = 0;
+            while (sent < 1_000_000 && greedy.trySend(interest("RS+ " + account, sent))) {
+                sent += 1_000;
+            }
+            greedy.drainUntilClosed();
 
-for (int first = 0; first < 200_000; first += 1_000) { // more than fit at once
-modest.send(interest("RS+ " + account, first)).send(interest("RS- " + account, first)); }
-assertThat(modest.send("PING\r\n").readUntil("PONG")).doesNotContain("-ERR");
-}
-}
+            for (int first = 0; first < 200_000; first += 1_000) { // more than fit at once
+                modest.send(interest("RS+ " + account, first)).send(interest("RS- " + account, first));
+            }
+            assertThat(modest.send("PING\r\n").readUntil("PONG")).doesNotContain("-ERR");
+        }
+    }
 
-private static byte[] interest(String head, int first) {
-return IntStream.range(first, first + 1_000).mapToObj(i -> head + " subject." + i + "\r\n").collect(Collectors.joining()).getBytes(StandardCharsets.US_ASCII);
-}
+    private static byte[] interest(String head, int first) {
+        return IntStream.range(first, first + 1_000)
+                .mapToObj(i -> head + " subject." + i + "\r\n")
+                .collect(Collectors.joining())
+                .getBytes(StandardCharsets.US_ASCII);
+    }
 
-private static RawClient route(BrokerProcess broker, String name) {
-String said = "{'name':'%1$s','server_id':'%1$s','server_name':'%1$s','cluster':'C','host':'127.0.0.1','port':1}\r\n".formatted(name).replace('\'', '"');
-RawClient peer = RawClient.open(URI.create(broker.uri()).getPort());
-peer.send("CONNECT " + said + "INFO " + said + "PING\r\n").readUntil("PONG");
-return peer;
-}
+    private static RawClient route(BrokerProcess broker, String name) {
+        String said =
+                "{'name':'%1$s','server_id':'%1$s','server_name':'%1$s','cluster':'C','host':'127.0.0.1','port':1}\r\n"
+                        .formatted(name)
+                        .replace('\'', '"');
+        RawClient peer = RawClient.open(URI.create(broker.uri()).getPort());
+        peer.send("CONNECT " + said + "INFO " + said + "PING\r\n").readUntil("PONG");
+        return peer;
+    }
 }

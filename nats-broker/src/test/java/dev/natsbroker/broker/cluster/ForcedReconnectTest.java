@@ -71,18 +71,23 @@ class ForcedReconnectTest {
 
     private static void awaitInterestOnlyOf(String home, NatsBroker server) {
         List<String> expected = server.serverId().equals(home) ? List.of() : List.of(home);
-        Await.until("the moved interest at " + server.view().serverName(), () -> TestCluster.routes(server).stream()
-                .map(route -> route.connection())
-                .filter(route -> route.subscriptions().stream().anyMatch(each -> each.subject().equals("foo")))
-                .map(PeerFigures::serverId)
-                .toList()
-                .equals(expected));
+        Await.until(
+                "the moved interest at " + server.view().serverName(),
+                () -> TestCluster.routes(server).stream()
+                        .map(route -> route.connection())
+                        .filter(route -> route.subscriptions().stream()
+                                .anyMatch(each -> each.subject().equals("foo")))
+                        .map(PeerFigures::serverId)
+                        .toList()
+                        .equals(expected));
     }
 
     private void assertReceives(Subscription subscription, int server, String reply) throws InterruptedException {
         try (RawClient publisher = cluster.connect(server)) {
             publisher.send("PUB foo " + reply + " 0\r\n\r\n").expectSilenceUntilPong();
-            assertThat(subscription.nextMessage(PATIENCE)).extracting(Message::getReplyTo).isEqualTo(reply);
+            assertThat(subscription.nextMessage(PATIENCE))
+                    .extracting(Message::getReplyTo)
+                    .isEqualTo(reply);
         }
     }
 }

@@ -124,7 +124,8 @@ class LeafRemotesTest {
         NatsBroker first = servers.start("H1", patient);
         NatsBroker refusing = nkeyHub();
         NatsBroker last = servers.start("H3", patient);
-        NatsBroker leaf = servers.start("L", """
+        NatsBroker leaf =
+                servers.start("L", """
                 leafnodes {
                   reconnect: "20ms"
                   authorization { timeout: 3600 }
@@ -149,6 +150,27 @@ class LeafRemotesTest {
         }
     }
 
+    @Test
+    void shouldMoveToAServerThatHasJoinedTheClusterOfItsHub() {
+        String conf =
+                port("authorization { timeout: 3600 }") + "cluster { name: C, listen: \"127.0.0.1:-1\", routes: [";
+        NatsBroker first = servers.start("H1", conf + "] }");
+        NatsBroker leaf = servers.start(
+                "L",
+                "leafnodes { reconnect: \"20ms\", authorization { timeout: 3600 }, remotes: [{ url: \""
+                        + first.leafNodeUri() + "\" }] }");
+        assertCrosses("early", first, leaf);
+        NatsBroker second = servers.start("H2", conf + "\"" + first.clusterUri() + "\"] }");
+        assertCrosses("late", second, leaf);
+
+        first.stop();
+
+        Await.until("the leaf node at the second server", () -> {
+            servers.advance(Duration.ofMillis(1));
+            return !linksOf(second).leafNodes(false).isEmpty();
+        });
+    }
+
     private static String port(String fields) {
         return "leafnodes { listen: \"127.0.0.1:-1\", " + fields + " }\n";
     }
@@ -158,8 +180,10 @@ class LeafRemotesTest {
     }
 
     private NatsBroker tlsHub(String first) {
-        return servers.start("H", port("tls { cert_file: '%s', key_file: '%s', timeout: 30, handshake_first: %s }"
-                .formatted(TlsFiles.path("peer.pem"), TlsFiles.path("peer-key.pem"), first)));
+        return servers.start(
+                "H",
+                port("tls { cert_file: '%s', key_file: '%s', timeout: 30, handshake_first: %s }"
+                        .formatted(TlsFiles.path("peer.pem"), TlsFiles.path("peer-key.pem"), first)));
     }
 
     private static String tls(String authority, String first) {
@@ -172,15 +196,22 @@ class LeafRemotesTest {
     }
 
     private NatsBroker operatedHub() {
-        return servers.start("H", port("") + """
+        return servers.start(
+                "H",
+                port("")
+                        + """
                 operator: "%s"
                 resolver: MEMORY
                 resolver_preload { %s: "%s" }
-                """.formatted(Tokens.operator(OPERATOR, ""), ACCOUNT.publicKey(), Tokens.account(OPERATOR, ACCOUNT, "", "")));
+                """.formatted(
+                                        Tokens.operator(OPERATOR, ""),
+                                        ACCOUNT.publicKey(),
+                                        Tokens.account(OPERATOR, ACCOUNT, "", "")));
     }
 
     private static String credentials(Path folder, NKey signer) throws IOException {
-        Path file = Files.writeString(folder.resolve("leaf.creds"), """
+        Path file = Files.writeString(
+                folder.resolve("leaf.creds"), """
                 -----BEGIN NATS USER JWT-----
                 %s
                 ------END NATS USER JWT------
@@ -196,7 +227,9 @@ class LeafRemotesTest {
         try (RawClient client = connect(leaf)) {
             client.send("SUB foo 1\r\n");
             awaitInterest(hub, "foo");
-            assertThat(linksOf(hub).leafNodes(false)).extracting(LeafFigures::account).containsExactly(account);
+            assertThat(linksOf(hub).leafNodes(false))
+                    .extracting(LeafFigures::account)
+                    .containsExactly(account);
         }
     }
 

@@ -18,9 +18,14 @@ class LeafTlsTimeoutTest {
     @ValueSource(booleans = {false, true})
     void shouldStayConnected(boolean isHandshakeFirst) {
         String tls = "tls { cert_file: '%s', key_file: '%s', ca_file: '%s', timeout: 30, handshake_first: %s }"
-                .formatted(TlsFiles.path("peer.pem"), TlsFiles.path("peer-key.pem"), TlsFiles.path("peer-ca.pem"), isHandshakeFirst);
+                .formatted(
+                        TlsFiles.path("peer.pem"),
+                        TlsFiles.path("peer-key.pem"),
+                        TlsFiles.path("peer-ca.pem"),
+                        isHandshakeFirst);
         NatsBroker hub = servers.start("H", "leafnodes { listen: \"127.0.0.1:-1\", " + tls + " }");
-        NatsBroker leaf = servers.start("L", "leafnodes { remotes: [{ url: \"" + hub.leafNodeUri() + "\", " + tls + " }] }");
+        NatsBroker leaf =
+                servers.start("L", "leafnodes { remotes: [{ url: \"" + hub.leafNodeUri() + "\", " + tls + " }] }");
         assertCrosses("before", hub, leaf);
 
         servers.advance(Duration.ofSeconds(5));

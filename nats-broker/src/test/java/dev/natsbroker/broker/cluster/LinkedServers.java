@@ -30,7 +30,11 @@ final class LinkedServers implements AutoCloseable {
         BrokerOptions options = ConfigLoader.ofProcess(MappingCheck.NONE)
                 .loadText("server_name: " + name + "\nlisten: \"127.0.0.1:-1\"\n" + conf, BrokerOptions.defaults())
                 .options();
-        NatsBroker server = NatsBroker.builder().options(options).clock(clock).log(new Log()).start();
+        NatsBroker server = NatsBroker.builder()
+                .options(options)
+                .clock(clock)
+                .log(new Log())
+                .start();
         servers.add(server);
         return server;
     }

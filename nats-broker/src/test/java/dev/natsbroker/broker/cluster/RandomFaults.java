@@ -14,7 +14,7 @@ final class RandomFaults {
     private final Consumer<String> story;
     private final Consumer<SimulatedServer> beforeEnd;
 
-    /** @param beforeEnd is told of a server that is about to end */
+    /** @param beforeEnd is notified of a server that is about to end */
     RandomFaults(SimulatedNetwork network, Consumer<String> story, Consumer<SimulatedServer> beforeEnd) {
         this.network = network;
         this.random = network.scheduler().random();

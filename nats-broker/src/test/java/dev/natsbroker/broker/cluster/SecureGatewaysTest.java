@@ -64,7 +64,8 @@ class SecureGatewaysTest {
     @Test
     void shouldSayNothingWithoutTls() {
         try (RawClient plain = RawClient.dial(portOf(start("GA", tls("peer"))))) {
-            assertThat(plain.send("CONNECT {\"gateway\":\"GB\"}\r\n").readUntilClosed()).doesNotContain("INFO");
+            assertThat(plain.send("CONNECT {\"gateway\":\"GB\"}\r\n").readUntilClosed())
+                    .doesNotContain("INFO");
         }
     }
 
@@ -107,7 +108,8 @@ class SecureGatewaysTest {
 
     private static String tls(String owner) {
         return "tls { cert_file: '%s', key_file: '%s', ca_file: '%s', timeout: 30 }"
-                .formatted(TlsFiles.path(owner + ".pem"), TlsFiles.path(owner + "-key.pem"), TlsFiles.path("peer-ca.pem"));
+                .formatted(
+                        TlsFiles.path(owner + ".pem"), TlsFiles.path(owner + "-key.pem"), TlsFiles.path("peer-ca.pem"));
     }
 
     private static void assertLinked(NatsBroker one, NatsBroker other) {

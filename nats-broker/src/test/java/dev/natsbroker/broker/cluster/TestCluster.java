@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Brokers in this JVM that belong to one cluster; each of them is told of the first one only. */
+/** Brokers in this JVM that belong to one cluster; each of them knows the first one only. */
 final class TestCluster implements AutoCloseable {
     private final List<NatsBroker> servers = new ArrayList<>();
 

@@ -138,7 +138,10 @@ class AccountResolverTest {
                 "'exports':{'subject':'x','type':'stream'}",
                 "'exports':[[{'subject':'x','type':'stream'}]]",
                 "'limits':[{'conn':1}]",
-                "'revocations':{'*':{'at':1}}", "'revocations':[{'*':1}]", "'limits':{'conn':[1]}", "'exports':[{'subject':'x','type':'stream','token_req':{}}]"
+                "'revocations':{'*':{'at':1}}",
+                "'revocations':[{'*':1}]",
+                "'limits':{'conn':[1]}",
+                "'exports':[{'subject':'x','type':'stream','token_req':{}}]"
             })
     void shouldRefuseWronglyNestedClaims(String claims) {
         JsonNode answer = ask("CLAIMS.UPDATE", Tokens.account(OPERATOR, A, "", claims));

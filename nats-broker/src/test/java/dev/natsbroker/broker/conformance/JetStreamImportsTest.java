@@ -147,8 +147,7 @@ class JetStreamImportsTest extends JetStreamConformance {
         try (JetStreamWire guest = guest()) {
             int delivered = guest.listen("deliver.C76");
             guest.expectNothing(delivered); // the server knows the subscription now
-            js.consumer(
-                    "C76", "C", "'deliver_subject':'deliver.C76','flow_control':true,'idle_heartbeat':60000000000");
+            js.consumer("C76", "C", "'deliver_subject':'deliver.C76','flow_control':true,'idle_heartbeat':60000000000");
             List<JetStreamWire.Message> controls = Stream.generate(() -> guest.next(delivered))
                     .limit(5) // four messages and the request among them
                     .filter(message -> message.status().equals("100 FlowControl Request"))

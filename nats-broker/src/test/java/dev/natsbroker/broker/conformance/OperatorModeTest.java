@@ -149,7 +149,8 @@ class OperatorModeTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"'pub':[{'deny':['x']}]", "'pub':{'deny':[['x']]}", "'sub':{'deny':{'x':1}}", "'subs':{'max':1}"})
+            strings = {"'pub':[{'deny':['x']}]", "'pub':{'deny':[['x']]}", "'sub':{'deny':{'x':1}}", "'subs':{'max':1}"
+            })
     void shouldTurnAwayWronglyNestedClaims(String claims) {
         expectRefusalOfThisUserAlone(claims, "Authorization Violation");
     }

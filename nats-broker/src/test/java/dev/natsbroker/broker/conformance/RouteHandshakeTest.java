@@ -1,10 +1,10 @@
 package dev.natsbroker.broker.conformance;
 
-import java.util.List;
-import org.junit.jupiter.api.Assumptions;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,16 +125,23 @@ class RouteHandshakeTest {
         }
     }
 
-/** A nats-server that hears only of one of them opens no other connection. */
-@Test void shouldTellOfThePoolAndOfPinnedAccountsWhicheverConnectsFirst() {
-Assumptions.assumeFalse(TestServer.isReference(), "it tells of each when that connects");
-String pool = ",\"route_pool_size\":3";
-try (RoutePeer first = RoutePeer.join(server, "B", pool); RoutePeer second = RoutePeer.open(server).sendConnect("C", "")) {
-List<String> told = new ArrayList<>();
+    /** A nats-server that hears only of one of them opens no other connection. */
+    @Test
+    void shouldTellOfThePoolAndOfPinnedAccountsWhicheverConnectsFirst() {
+        Assumptions.assumeFalse(TestServer.isReference(), "it tells of each when that connects");
+        String pool = ",\"route_pool_size\":3";
+        try (RoutePeer first = RoutePeer.join(server, "B", pool);
+                RoutePeer second = RoutePeer.open(server).sendConnect("C", "")) {
+            List<String> told = new ArrayList<>();
 
-second.sendInfo("C", pool + ",\"route_account\":\"$SYS\"");
+            second.sendInfo("C", pool + ",\"route_account\":\"$SYS\"");
 
-Await.until("the gossip", () -> told.addAll(first.linesUntilPong()) && told.size() >= 2);
-assertThat(told).extracting(line -> RawClient.parseInfo(line.strip() + " ").path("route_account").asString("")).containsExactly("", "$SYS");
-} }
+            Await.until("the gossip", () -> told.addAll(first.linesUntilPong()) && told.size() >= 2);
+            assertThat(told)
+                    .extracting(line -> RawClient.parseInfo(line.strip() + " ")
+                            .path("route_account")
+                            .asString(""))
+                    .containsExactly("", "$SYS");
+        }
+    }
 }

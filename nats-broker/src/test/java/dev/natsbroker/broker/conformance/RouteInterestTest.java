@@ -1,11 +1,11 @@
 package dev.natsbroker.broker.conformance;
 
-import java.util.stream.IntStream;
-import java.util.HashSet;
-import java.util.stream.Collectors;
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -212,12 +212,21 @@ class RouteInterestTest {
         assertThat(peer.send("XYZ foo 1\r\n").readUntilClosed()).contains("-ERR 'Unknown Protocol Operation'\r\n");
     }
 
-@Test void shouldTellANewServerOfAHundredThousandSubscriptions() {
-client.send(IntStream.range(0, 100_000).mapToObj(i -> "SUB many." + i + " " + i + "\r\n").collect(Collectors.joining())).expectSilenceUntilPong();
-Set<String> told = new HashSet<>();
+    @Test
+    void shouldTellANewServerOfAHundredThousandSubscriptions() {
+        client.send(IntStream.range(0, 100_000)
+                        .mapToObj(i -> "SUB many." + i + " " + i + "\r\n")
+                        .collect(Collectors.joining()))
+                .expectSilenceUntilPong();
+        Set<String> told = new HashSet<>();
 
-try (RoutePeer late = RoutePeer.open(server).sendConnect("C", "").sendInfo("C", "")) {
-Await.until("all subscriptions", () -> { late.linesUntilPong().stream().filter(line -> line.startsWith("RS+ AC many.")).forEach(told::add); return told.size() == 100_000; });
-}
-}
+        try (RoutePeer late = RoutePeer.open(server).sendConnect("C", "").sendInfo("C", "")) {
+            Await.until("all subscriptions", () -> {
+                late.linesUntilPong().stream()
+                        .filter(line -> line.startsWith("RS+ AC many."))
+                        .forEach(told::add);
+                return told.size() == 100_000;
+            });
+        }
+    }
 }

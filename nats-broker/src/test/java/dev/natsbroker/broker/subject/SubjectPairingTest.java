@@ -11,7 +11,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SubjectPairingTest {
     @ParameterizedTest
     @CsvSource({
-        "a, b, a, b", "a.*.>, a.*.>, a.b.c.d, a.b.c.d", "a.*.*, a.$2.$1, a.1.2, a.2.1",
+        "a, b, a, b",
+        "a.*.>, a.*.>, a.b.c.d, a.b.c.d",
+        "a.*.*, a.$2.$1, a.1.2, a.2.1",
         "pub.>, x.pub.>, pub.1.2, x.pub.1.2",
         "pub.>, >, pub.1.2, 1.2",
         "a.*.*, b.$2.$1, a.1.2, b.2.1",

@@ -40,6 +40,14 @@ final class AcceptedLeafNode extends LeafNode {
         connection().send(introduction().with("nonce", nonce).line("INFO"));
     }
 
+    /** What this server says of itself has changed. */
+    void sendInfo() {
+        if (!isClosing()) {
+            connection().send(introduction().line("INFO"));
+            connection().flush();
+        }
+    }
+
     private PeerInfo introduction() {
         return nodes().introduction().with("client_id", (int) connection().id());
     }

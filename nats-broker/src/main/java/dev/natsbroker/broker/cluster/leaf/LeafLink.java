@@ -93,7 +93,7 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
         return ConnectionKind.LEAF;
     }
 
-    /** {@inheritDoc} Those who listen at a leaf node listen in this cluster; a hub is told of by itself. */
+    /** {@inheritDoc} Those who listen at a leaf node listen in this cluster; a hub is announced separately. */
     @Override
     public boolean isAnnounced() {
         return !peer.isHub();

@@ -24,7 +24,9 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +56,7 @@ public final class LeafNodes {
     private final Map<Account, String> loopDetection = new ConcurrentHashMap<>();
     private volatile List<LeafRemote> remotes = List.of();
     private volatile List<String> urls = List.of();
+    private volatile List<String> urlsOfOthers = List.of();
     private volatile boolean isStopped;
     private int nextLoop;
 
@@ -86,9 +89,13 @@ public final class LeafNodes {
 
     /** Accounts may have changed: ends the connections whose users were revoked. */
     void checkLogins() {
+        forEachAccepted(AcceptedLeafNode::checkLogin);
+    }
+
+    private void forEachAccepted(Consumer<AcceptedLeafNode> action) {
         for (LeafNode node : open) {
             if (node instanceof AcceptedLeafNode accepted) {
-                accepted.connection().loop().run(accepted::checkLogin);
+                accepted.connection().loop().run(() -> action.accept(accepted));
             }
         }
     }
@@ -168,7 +175,11 @@ public final class LeafNodes {
                 .with("tls_required", tls != null)
                 .with("info_on_connect", true)
                 .with("ip", urls.isEmpty() ? "" : urls.get(0))
-                .with("leafnode_urls", urls);
+                .with(
+                        "leafnode_urls",
+                        Stream.concat(urls.stream(), urlsOfOthers.stream())
+                                .distinct()
+                                .toList());
     }
 
     /** What this server says of itself where it connects. */
@@ -267,6 +278,14 @@ public final class LeafNodes {
         urls = addresses;
         remotes = configured;
         owner.run(() -> configured.forEach(remote -> remote.dialer().start(0)));
+    }
+
+    /** Tells leaf nodes where the other servers of the cluster accept them. On the owner. */
+    public void advertise(List<String> addresses) {
+        if (!addresses.equals(urlsOfOthers)) {
+            urlsOfOthers = addresses;
+            forEachAccepted(AcceptedLeafNode::sendInfo);
+        }
     }
 
     /** Connects to nobody any more, and ends all connections. */

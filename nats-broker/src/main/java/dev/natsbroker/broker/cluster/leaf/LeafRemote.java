@@ -126,7 +126,7 @@ final class LeafRemote implements Dialer.Target {
         }
         List<ServerUrl> all = new ArrayList<>(configured);
         for (String address : addresses) {
-            ServerUrl url = ServerUrl.parse(address).withLogin(current.login());
+            ServerUrl url = ServerUrl.parse(current.scheme() + "://" + address).withLogin(current.login());
             if (all.stream().noneMatch(known -> known.isAt(url))) {
                 all.add(url);
             }

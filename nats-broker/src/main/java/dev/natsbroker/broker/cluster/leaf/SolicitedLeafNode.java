@@ -68,7 +68,7 @@ final class SolicitedLeafNode extends LeafNode {
         } else if (peer() == null && said.is("connect_info")) {
             bound(said);
         }
-        remote.discovered(said.texts("leafnode_urls"));
+        remote.discovered(said.texts(remote.url().isWebSocket() ? "ws_connect_urls" : "leafnode_urls"));
     }
 
     private void introduced(PeerInfo said) {
@@ -105,7 +105,7 @@ final class SolicitedLeafNode extends LeafNode {
                 .with("auth_token", login == null || login.password() != null ? "" : login.user())
                 .with("remote_account", remote.account().name())
                 .with("is_hub", options.hub())
-                .with("isolate", options.isolates())
+                .with("isolate", options.requestsIsolation())
                 .with("deny_pub", options.denyImports());
         NKey key = remote.key();
         if (key != null) {

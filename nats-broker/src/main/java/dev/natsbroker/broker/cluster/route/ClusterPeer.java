@@ -89,7 +89,7 @@ final class ClusterPeer {
     }
 
     /** All connections that there should be. */
-List<RouteSlot> slots() {
+    List<RouteSlot> slots() {
         List<RouteSlot> slots = new ArrayList<>();
         for (int i = 0; i < poolSize(); i++) {
             slots.add(new RouteSlot(i, null));

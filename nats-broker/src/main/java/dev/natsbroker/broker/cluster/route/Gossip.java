@@ -56,16 +56,19 @@ final class Gossip {
     }
 
     /** A nats-server opens only what it hears of: the pool, or the connection of one pinned account. Ours opens them all. */
-private static void tell(ClusterPeer peer, Route way, PeerInfo told) {
-way.tell(told);
-if (RouteChecks.isOfOtherKind(peer.info()) && told.number("route_pool_size") > 0) {
-peer.slots().stream().filter(slot -> slot.account() != null).forEach(slot -> way.tell(slot.addTo(told)));
-}
-}
+    private static void tell(ClusterPeer peer, Route way, PeerInfo told) {
+        way.tell(told);
+        if (RouteChecks.isOfOtherKind(peer.info()) && told.number("route_pool_size") > 0) {
+            peer.slots().stream().filter(slot -> slot.account() != null).forEach(slot -> way.tell(slot.addTo(told)));
+        }
+    }
 
-/** Without what was meant for the connection that happened to be the first. */
-private static PeerInfo about(Route route, PeerInfo said) {
-        return said.with("nonce", "").with("route_account", "").with("route_pool_idx", 0).with("ip", addressOf(route, said));
+    /** Without what was meant for the connection that happened to be the first. */
+    private static PeerInfo about(Route route, PeerInfo said) {
+        return said.with("nonce", "")
+                .with("route_account", "")
+                .with("route_pool_idx", 0)
+                .with("ip", addressOf(route, said));
     }
 
     private static int modeFor(Route route, Route way) {

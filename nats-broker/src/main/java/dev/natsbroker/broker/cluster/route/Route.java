@@ -66,7 +66,8 @@ final class Route implements PeerSession {
 
     Route(PeerConnection connection, Routes routes, @Nullable RouteRequest request) {
         this.connection = connection;
-        this.routes = routes; this.unknown = new UnknownAccounts(connection);
+        this.routes = routes;
+        this.unknown = new UnknownAccounts(connection);
         this.request = request;
         this.slot = request == null ? RouteSlot.FIRST : request.slot();
         this.announcer = new Announcer(connection.link());

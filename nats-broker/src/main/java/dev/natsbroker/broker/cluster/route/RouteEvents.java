@@ -11,6 +11,9 @@ public interface RouteEvents {
      */
     void clientUrlsChanged(List<String> urls, List<String> webSocketUrls);
 
+    /** Leaf nodes may connect to these addresses of other servers, too. */
+    void leafNodeUrlsChanged(List<String> urls);
+
     /** Another server of the cluster has heard of another cluster, and where that is. */
     void clusterHeard(String name, List<String> urls);
 

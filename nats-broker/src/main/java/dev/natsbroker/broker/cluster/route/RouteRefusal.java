@@ -5,7 +5,7 @@ import dev.natsbroker.broker.protocol.CloseReason;
 /**
  * Why a route does not come about.
  *
- * @param text for the log, and for the other server if it is told
+ * @param text for the log, and for the other server if it gets an error
  * @param isTold whether the other server gets the text
  */
 record RouteRefusal(String text, CloseReason reason, boolean isTold) {

@@ -47,7 +47,7 @@ record RouteSettings(
         return Permissions.of(new PermissionOptions(SubjectRules.allowAll(), rules, null));
     }
 
-    /** Whether others have to be let in anew, because they may do something else than by {@code before}. */
+    /** Whether others have to sign in again, because they may do something else than by {@code before}. */
     boolean changesRightsOf(RouteSettings before) {
         return !Objects.equals(options.login(), before.options.login())
                 || !options.importSubjects().equals(before.options.importSubjects())

@@ -229,7 +229,7 @@ public final class Routes {
         if (isNew) {
             host.log().info(route.connection().label() + "Route connection to server \"" + said.serverName() + "\"");
             Gossip.spread(route, said, allPeers());
-            publishClientUrls();
+            publishUrls();
         }
         repeatGossipLater(peer);
         publishOpen();
@@ -314,7 +314,7 @@ public final class Routes {
         boolean isWanted = reason != CloseReason.ROUTE_REMOVED;
         if (peer != null && wasInUse && !peer.isConnected()) {
             peers.remove(peer.id());
-            publishClientUrls();
+            publishUrls();
             if (isWanted) {
                 lookFor(peer, route);
             }
@@ -357,7 +357,7 @@ public final class Routes {
             events.clusterHeard(said.text("gateway"), said.texts("gateway_urls"));
         } else if (said.serverId().equals(sender.id())) {
             sender.update(said);
-            publishClientUrls();
+            publishUrls();
         } else if (!isStopped
                 && !said.serverId().equals(settings.info().serverId())
                 && !peers.containsKey(said.serverId())) {
@@ -366,8 +366,9 @@ public final class Routes {
         }
     }
 
-    private void publishClientUrls() {
+    private void publishUrls() {
         events.clientUrlsChanged(urlsOfPeers("connect_urls"), urlsOfPeers("ws_connect_urls"));
+        events.leafNodeUrlsChanged(urlsOfPeers("leafnode_urls"));
     }
 
     private List<String> urlsOfPeers(String field) {

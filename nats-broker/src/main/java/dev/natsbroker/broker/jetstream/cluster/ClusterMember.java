@@ -166,9 +166,11 @@ public final class ClusterMember implements MetaGroup.Listener {
     }
 
     /** This server's own heartbeat has entered the roster: a short term of its own ends a time without a leader, too. */
-void noteLeaders() { groups.noteLeaders(); }
+    void noteLeaders() {
+        groups.noteLeaders();
+    }
 
-/** The heartbeat of another server has entered the roster. */
+    /** The heartbeat of another server has entered the roster. */
     void heard() {
         upkeep.enterServers();
         groups.noteLeaders();

@@ -174,7 +174,10 @@ public final class ClusterNode {
                 member == null ? Map.of() : member.leads(),
                 changedUsage,
                 shownPresence());
-        roster.heard(self, own); if (member != null) { member.noteLeaders(); }
+        roster.heard(self, own);
+        if (member != null) {
+            member.noteLeaders();
+        }
         parts.network().broadcast(TOPIC, Codec.encode(own));
     }
 

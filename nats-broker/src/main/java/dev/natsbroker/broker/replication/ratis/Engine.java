@@ -53,7 +53,7 @@ final class Engine {
     volatile long committedAtLeader = LogMark.START.index();
 
     /** The index of the oldest checkpoint among the members, as far as this one has heard. */
-volatile long oldestCheckpoint = -1;
+    volatile long oldestCheckpoint = -1;
 
     private final Keeper keeper;
     private final AtomicBoolean isRunning = new AtomicBoolean(true);

@@ -36,7 +36,8 @@ final class Feed {
     private boolean isProbing;
     private long staleCalls;
     private long toldCommitted = -1;
-    private long awaitedCommit = -1; private long checkpoint = -1;
+    private long awaitedCommit = -1;
+    private long checkpoint = -1;
     private LogMark acknowledged = LogMark.START;
     private int idleTicks;
     private int stuckTicks;
@@ -65,9 +66,11 @@ final class Feed {
     }
 
     /** Up to which index the follower needs no log, neither for its own nor for its state. */
-long checkpoint() { return Math.min(checkpoint, matched()); }
+    long checkpoint() {
+        return Math.min(checkpoint, matched());
+    }
 
-int silentTicks() {
+    int silentTicks() {
         return silentTicks;
     }
 
@@ -218,7 +221,8 @@ int silentTicks() {
             return;
         }
         silentTicks = 0;
-        checkpoint = answer.checkpoint(); follower.updateLastRpcResponseTime();
+        checkpoint = answer.checkpoint();
+        follower.updateLastRpcResponseTime();
         acknowledge(Math.max(answer.committed(), answer.fits() ? answer.index() : -1));
         if (answer.call() > staleCalls) {
             isProbing = false;

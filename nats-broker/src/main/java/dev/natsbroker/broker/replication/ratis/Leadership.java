@@ -135,7 +135,7 @@ final class Leadership {
             everywhere = Math.min(everywhere, feed.matched());
         }
         engine.store.release(everywhere);
-        
+
         if (events.committed() > committed && !feeds.isEmpty()) {
             tellSoon();
         }
@@ -147,7 +147,8 @@ final class Leadership {
         if (engine.info().isLeader()) {
             announce();
             engine.internals.locked(this::checkQuorum);
-engine.oldestCheckpoint = feeds.stream().mapToLong(Feed::checkpoint).reduce(engine.seat.dispensable(), Math::min);
+            engine.oldestCheckpoint =
+                    feeds.stream().mapToLong(Feed::checkpoint).reduce(engine.seat.dispensable(), Math::min);
         }
     }
 

@@ -1,8 +1,5 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import dev.natsbroker.broker.monitoring.meters.BrokerMeters;
-import io.nats.client.Subscription;
 import static dev.natsbroker.broker.jetstream.cluster.ClusterClient.codeOf;
 import static dev.natsbroker.broker.jetstream.cluster.ClusterClient.texts;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.Folders;
+import dev.natsbroker.broker.monitoring.meters.BrokerMeters;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -232,26 +232,36 @@ class LostServersTest {
         }
     }
 
-@Test void shouldAdviseOfALostQuorum() throws InterruptedException {
-Subscription advisories = app.connection().subscribe("$JS.EVENT.ADVISORY.*.QUORUM_LOST.>");
+    @Test
+    void shouldAdviseOfALostQuorum() throws InterruptedException {
+        Subscription advisories = app.connection().subscribe("$JS.EVENT.ADVISORY.*.QUORUM_LOST.>");
 
-cluster.stop("S3"); cluster.stop("S2");
+        cluster.stop("S3");
+        cluster.stop("S2");
 
-assertThat(advisories.nextMessage(ReplicatedCluster.PATIENCE).getSubject()).isEqualTo("$JS.EVENT.ADVISORY.STREAM.QUORUM_LOST.s");
-assertThat(advisories.nextMessage(ReplicatedCluster.PATIENCE).getSubject()).isEqualTo("$JS.EVENT.ADVISORY.CONSUMER.QUORUM_LOST.s.c");
-}
+        assertThat(advisories.nextMessage(ReplicatedCluster.PATIENCE).getSubject())
+                .isEqualTo("$JS.EVENT.ADVISORY.STREAM.QUORUM_LOST.s");
+        assertThat(advisories.nextMessage(ReplicatedCluster.PATIENCE).getSubject())
+                .isEqualTo("$JS.EVENT.ADVISORY.CONSUMER.QUORUM_LOST.s.c");
+    }
 
-@Test void shouldMeterWhatALeaderDoes() {
-app.publish("s", 11, 11);
-SimpleMeterRegistry registry = new SimpleMeterRegistry();
-String prefix = "nats.broker.jetstream.cluster.";
+    @Test
+    void shouldMeterWhatALeaderDoes() {
+        app.publish("s", 11, 11);
+        SimpleMeterRegistry registry = new SimpleMeterRegistry();
+        String prefix = "nats.broker.jetstream.cluster.";
 
-try (BrokerMeters meters = new BrokerMeters(cluster.server(app.leaderOf("s")).view())) {
-meters.bindTo(registry);
+        try (BrokerMeters meters =
+                new BrokerMeters(cluster.server(app.leaderOf("s")).view())) {
+            meters.bindTo(registry);
 
-cluster.await("a commit", () -> registry.get(prefix + "commit").functionTimer().count() > 0);
-cluster.await("no lag", () -> registry.get(prefix + "lag").gauge().value() == 0);
-assertThat(registry.get(prefix + "groups").gauge().value()).isPositive();
-assertThat(registry.get(prefix + "elections").functionCounter().count()).isPositive();
-} }
+            cluster.await(
+                    "a commit",
+                    () -> registry.get(prefix + "commit").functionTimer().count() > 0);
+            cluster.await("no lag", () -> registry.get(prefix + "lag").gauge().value() == 0);
+            assertThat(registry.get(prefix + "groups").gauge().value()).isPositive();
+            assertThat(registry.get(prefix + "elections").functionCounter().count())
+                    .isPositive();
+        }
+    }
 }

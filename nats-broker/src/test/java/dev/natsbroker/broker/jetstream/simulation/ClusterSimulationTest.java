@@ -1,15 +1,15 @@
 package dev.natsbroker.broker.jetstream.simulation;
 
-import java.io.IOException;
-import dev.natsbroker.broker.jetstream.replica.RecordFile;
-import dev.natsbroker.broker.disk.SimulatedDisk;
-import dev.natsbroker.broker.jetstream.replica.Manifest;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.disk.SimulatedDisk;
+import dev.natsbroker.broker.jetstream.replica.Manifest;
+import dev.natsbroker.broker.jetstream.replica.RecordFile;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -97,9 +97,12 @@ class ClusterSimulationTest {
     }
 
     /** A replica leads for a moment, between two reviews, and is then cut off from its successor. */
-@Test void shouldNotAnswerAloneRightAfterItsOwnTerm() { assertThat(new ClusterSimulation(761).run()).isPositive(); }
+    @Test
+    void shouldNotAnswerAloneRightAfterItsOwnTerm() {
+        assertThat(new ClusterSimulation(761).run()).isPositive();
+    }
 
-@Test
+    @Test
     void shouldHandOverToAServerWithSpaceAndRefuseMessagesWithoutOne() {
         ClusterSimulation cluster = new ClusterSimulation(1).found();
         String first = cluster.client
@@ -128,18 +131,27 @@ class ClusterSimulationTest {
                 .isOne();
     }
 
-/** Or a start would delete and create each of them again. */
-@Test void shouldWriteACheckpointAfterManyNewStreams() throws IOException {
-ClusterSimulation cluster = new ClusterSimulation(761); // three servers, so three groups
-cluster.world.checkpointBytes = List.of(Integer.MAX_VALUE);
-cluster.found();
+    /** Or a start would delete and create each of them again. */
+    @Test
+    void shouldWriteACheckpointAfterManyNewStreams() throws IOException {
+        ClusterSimulation cluster = new ClusterSimulation(761); // three servers, so three groups
+        cluster.world.checkpointBytes = List.of(Integer.MAX_VALUE);
+        cluster.found();
 
-for (int i = 0; i < 320; i++) { cluster.client.order("STREAM.CREATE.s" + i, "{'name':'s" + i + "','num_replicas':3}"); cluster.world.runFor(Duration.ofMillis(100)); }
+        for (int i = 0; i < 320; i++) {
+            cluster.client.order("STREAM.CREATE.s" + i, "{'name':'s" + i + "','num_replicas':3}");
+            cluster.world.runFor(Duration.ofMillis(100));
+        }
 
-assertThat(Duration.ofNanos(cluster.world.nanoTime())).as("before the timer's checkpoint").isLessThan(Duration.ofMinutes(1));
-SimulatedDisk disk = cluster.world.servers.get("S1").disk;
-List<String> stores = new ArrayList<>();
-for (Path manifest : disk.files(file -> file.endsWith("manifest"))) { stores.addAll(new RecordFile<>(disk, manifest, Manifest.class).read().folders()); }
- assertThat(stores).hasSizeGreaterThanOrEqualTo(100);
-}
+        assertThat(Duration.ofNanos(cluster.world.nanoTime()))
+                .as("before the timer's checkpoint")
+                .isLessThan(Duration.ofMinutes(1));
+        SimulatedDisk disk = cluster.world.servers.get("S1").disk;
+        List<String> stores = new ArrayList<>();
+        for (Path manifest : disk.files(file -> file.endsWith("manifest"))) {
+            stores.addAll(
+                    new RecordFile<>(disk, manifest, Manifest.class).read().folders());
+        }
+        assertThat(stores).hasSizeGreaterThanOrEqualTo(100);
+    }
 }

@@ -29,8 +29,8 @@ final class World implements Pace {
     final List<String> story = new ArrayList<>();
     final List<String> faults = new ArrayList<>();
 
-/** A server draws from these after how much log it writes a checkpoint. */
-List<Integer> checkpointBytes = List.of(500, 4_000, 100_000);
+    /** A server draws from these after how much log it writes a checkpoint. */
+    List<Integer> checkpointBytes = List.of(500, 4_000, 100_000);
 
     private final Queue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::number));

@@ -157,46 +157,57 @@ class RatisConsensusTest {
         group.await("the voters", () -> group.leader().log.status().voters().equals(Set.of(names)));
     }
 
-    @Test void shouldKeepNoTailBeforeTheCheckpointsOfAllMembers() {
-found(3);
-group.commit("x".repeat(20_000)); // more than a file, less than the tail
-LogMark mark = group.commit("checkpoint");
+    @Test
+    void shouldKeepNoTailBeforeTheCheckpointsOfAllMembers() {
+        found(3);
+        group.commit("x".repeat(20_000)); // more than a file, less than the tail
+        LogMark mark = group.commit("checkpoint");
 
-group.members.forEach(member -> member.checkpoint(mark));
+        group.members.forEach(member -> member.checkpoint(mark));
 
-for (TestMember member : group.members) { group.await("forgetting", () -> forgetsAfter(member, mark)); }
-}
+        for (TestMember member : group.members) {
+            group.await("forgetting", () -> forgetsAfter(member, mark));
+        }
+    }
 
-@Test void shouldKeepTheTailOfTheLogForAMemberThatIsAway() {
-found(3);
-TestMember away = group.member(2);
-away.log.close();
-String missed = "x".repeat(20_000);
-group.commit(missed);
-LogMark mark = group.commit("checkpoint");
+    @Test
+    void shouldKeepTheTailOfTheLogForAMemberThatIsAway() {
+        found(3);
+        TestMember away = group.member(2);
+        away.log.close();
+        String missed = "x".repeat(20_000);
+        group.commit(missed);
+        LogMark mark = group.commit("checkpoint");
 
-group.members.subList(0, 2).forEach(member -> member.checkpoint(mark));
-group.commit("last");
-group.reopen(away);
+        group.members.subList(0, 2).forEach(member -> member.checkpoint(mark));
+        group.commit("last");
+        group.reopen(away);
 
-group.awaitBlocks(away, "first", missed, "checkpoint", "last");
-}
+        group.awaitBlocks(away, "first", missed, "checkpoint", "last");
+    }
 
-/** A damaged replica may have to continue from the checkpoint of any other one. */
-@Test void shouldKeepTheTailOfTheLogWhileAMemberHasAnOlderCheckpoint() {
-found(3);
-group.commit("x".repeat(20_000));
-LogMark mark = group.commit("checkpoint");
+    /** A damaged replica may have to continue from the checkpoint of any other one. */
+    @Test
+    void shouldKeepTheTailOfTheLogWhileAMemberHasAnOlderCheckpoint() {
+        found(3);
+        group.commit("x".repeat(20_000));
+        LogMark mark = group.commit("checkpoint");
 
-for (int i = 0; i < 50; i++) { group.commit("more"); assertThat(forgetsAfter(group.member(0), mark)).isFalse(); }
-}
+        for (int i = 0; i < 50; i++) {
+            group.commit("more");
+            assertThat(forgetsAfter(group.member(0), mark)).isFalse();
+        }
+    }
 
-private static boolean forgetsAfter(TestMember member, LogMark mark) {
-member.checkpoint(mark);
-return member.log.read(LogMark.START, 1).handle((piece, failure) -> failure instanceof ForgottenException).join();
-}
+    private static boolean forgetsAfter(TestMember member, LogMark mark) {
+        member.checkpoint(mark);
+        return member.log
+                .read(LogMark.START, 1)
+                .handle((piece, failure) -> failure instanceof ForgottenException)
+                .join();
+    }
 
-@Test
+    @Test
     void shouldGoOnAfterACopiedCheckpoint() {
         found(3);
         TestMember late = group.member(2);

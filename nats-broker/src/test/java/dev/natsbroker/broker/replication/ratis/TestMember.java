@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A server of a {@link TestGroup}: the owner of a replica, which notes what it is told. */
+/** A server of a {@link TestGroup}: the owner of a replica, which notes its events. */
 final class TestMember implements ReplicatedLog.Listener, ServerLog {
     private record Term(long number, Queue<CompletableFuture<LogMark>> unconfirmed) {}
 
