@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
  * Messages in the form in which other servers get them; the grammar is that of {@link dev.natsbroker.broker.protocol.PeerMessage}. One object
  * stands for what is the same for all messages of an account on one connection. Immutable.
  *
- * <p>A message that JetStream delivers under another subject than its own carries its own subject behind an {@code @} in the reply subject,
+ * <p>A message that JetStream delivers under another subject than its own carries its own subject after an {@code @} in the reply subject,
  * which is then an acknowledgement's.
  */
 public final class PeerMessages {
@@ -39,7 +39,7 @@ public final class PeerMessages {
         this.isOfLeafOnRoute = isOfLeafOnRoute;
     }
 
-    /** @param account the account with a blank behind it; empty on a connection that belongs to one account */
+    /** @param account the account with a blank after it; empty on a connection that belongs to one account */
     public static PeerMessages ofRoute(byte[] account) {
         return new PeerMessages(RMSG, account, NOTHING, false);
     }
@@ -79,7 +79,7 @@ public final class PeerMessages {
             Chunk chunk = target.beginMessage(
                     VERB_LENGTH + fields.length + subjectLength + 1 + tailLength, message.bodyLength());
             putHead(chunk, message, message.headersLength() > 0 ? HMSG : verb);
-            chunk.put(message.tailBuffer(), message.tailOffset(), tailLength);
+            target.putPayload(chunk, message.tailBuffer(), message.tailOffset(), tailLength);
         } else {
             appendInParts(target, message, queues, message.headersLength());
         }
@@ -139,7 +139,7 @@ public final class PeerMessages {
         chunk.putNumber(body);
         chunk.put('\r');
         chunk.put('\n');
-        chunk.put(message.buffer(), message.bodyOffset() + message.headersLength() - headers, body);
+        target.putPayload(chunk, message.buffer(), message.bodyOffset() + message.headersLength() - headers, body);
         chunk.put('\r');
         chunk.put('\n');
     }

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.link;
 import dev.natsbroker.broker.message.Digits;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.unix.IovArray;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ public final class Chunk {
     private final ByteBuffer view;
 
     private int length;
+    private @Nullable Gaps gaps;
 
     @Nullable
     Chunk next;
@@ -65,6 +67,54 @@ public final class Chunk {
     public void put(byte[] source, int offset, int count) {
         view.put(length, source, offset, count);
         length += count;
+    }
+
+    /** Appends {@code count} bytes of {@code read} without copying them. */
+    void leaveGap(ByteBuf read, int start, int count) {
+        if (gaps == null) {
+            gaps = new Gaps(capacity());
+        }
+        gaps.add(length, read, start, count);
+        length += count;
+    }
+
+    boolean hasGaps() {
+        return gaps != null && gaps.count() > 0;
+    }
+
+    /** Copies the bytes that were left out. */
+    void fillGaps() {
+        if (gaps != null) {
+            gaps.fill(buffer);
+        }
+    }
+
+    /** The bytes that were left out are not needed any more. */
+    void forgetGaps() {
+        if (gaps != null) {
+            gaps.clear();
+        }
+    }
+
+    /** How many parts {@link #gather} adds at most. */
+    int partsMax() {
+        return gaps == null ? 1 : 2 * gaps.count() + 1;
+    }
+
+    /** Adds the bytes to a gathering write. */
+    void gather(IovArray parts) {
+        if (gaps == null) {
+            parts.add(buffer, 0, length);
+        } else {
+            gaps.gather(buffer, length, parts);
+        }
+    }
+
+    /** Removes the first {@code count} bytes. */
+    void dropFirst(int count) {
+        fillGaps();
+        length -= count;
+        view.put(0, view, count, length);
     }
 
     /** Appends one ASCII character. */
@@ -112,6 +162,7 @@ public final class Chunk {
     /** Frees the memory of these chunks. */
     static void release(@Nullable Chunk chunks) {
         for (Chunk chunk = chunks; chunk != null; chunk = chunk.next) {
+            chunk.forgetGaps();
             chunk.buffer.release();
         }
     }

@@ -60,11 +60,16 @@ public final class Inbound {
     /** Decodes what was read, then serves the receivers of it. */
     public void read(ByteBuf buffer) {
         int size = buffer.readableBytes();
-        if (size < LoopContext.READ_SIZE) {
-            decodeNext(buffer);
-            serveReceivers();
-        } else {
-            readLarge(buffer);
+        loop.currentRead().begin(buffer);
+        try {
+            if (size < LoopContext.READ_SIZE) {
+                decodeNext(buffer);
+                serveReceivers();
+            } else {
+                readLarge(buffer);
+            }
+        } finally {
+            loop.currentRead().end();
         }
         if (reader.allowsCoalescing() && coalescing.countRead(size, System.nanoTime()) && mayPauseBriefly()) {
             stall(ReadCoalescing.PAUSE_NANOS);
@@ -91,10 +96,8 @@ public final class Inbound {
 
     private void decodeNext(ByteBuf buffer) {
         if (!reader.isClosing()) {
-            byte[] bytes = loop.readBytes();
-            int length = Math.min(buffer.readableBytes(), bytes.length);
-            buffer.readBytes(bytes, 0, length);
-            decode(bytes, length);
+            CurrentRead read = loop.currentRead();
+            decode(read.piece(), read.nextPiece(buffer));
         }
     }
 

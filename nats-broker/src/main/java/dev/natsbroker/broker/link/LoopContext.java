@@ -32,7 +32,8 @@ public final class LoopContext implements LaneHost {
 
     private final EventLoop eventLoop;
     private final LoopContext[] siblings;
-    private final byte[] readBytes = new byte[READ_SIZE];
+    private final CurrentRead currentRead = new CurrentRead();
+    private final GatheringWrites gatheringWrites = new GatheringWrites();
     private final ByteBufAllocator allocator = ByteBufAllocator.DEFAULT;
     private final SpareChunks spareChunks;
     private final LoopCounters counters = new LoopCounters();
@@ -162,6 +163,7 @@ public final class LoopContext implements LaneHost {
     public void discard() {
         handOver.discard();
         spareChunks.discard();
+        gatheringWrites.discard();
     }
 
     /** The loop itself. */
@@ -212,9 +214,12 @@ public final class LoopContext implements LaneHost {
         return siblings.length > 1;
     }
 
-    /** Where the bytes of a read are decoded. */
-    public byte[] readBytes() {
-        return readBytes;
+    CurrentRead currentRead() {
+        return currentRead;
+    }
+
+    GatheringWrites gatheringWrites() {
+        return gatheringWrites;
     }
 
     /** For what one thread has for one peer of this loop. */

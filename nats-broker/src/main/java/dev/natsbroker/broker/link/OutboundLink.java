@@ -37,7 +37,7 @@ public final class OutboundLink implements BatchedOutput {
         this.loop = loop;
         this.limits = limits;
         this.queue = new OutboundQueue(this, loop);
-        this.staged = new Staging(loop.spareChunks()::take);
+        this.staged = new Staging(loop.spareChunks()::take, loop.currentRead());
         this.remote = new PublisherPlaces<>(loop::newStaging);
         this.backlog = new Backlog(this, owner, queue);
     }
@@ -117,7 +117,11 @@ public final class OutboundLink implements BatchedOutput {
         enqueueAnnouncements();
         count(staged.messages(), staged.messageBytes());
         long bytes = staged.bytes();
-        queue.enqueue(staged.takeChunks(), bytes);
+        if (staged.hasGaps()) {
+            queue.writeOrEnqueue(staged.takeChunks(), bytes, context());
+        } else {
+            queue.enqueue(staged.takeChunks(), bytes);
+        }
         flushQueue();
     }
 

@@ -55,6 +55,36 @@ final class OutboundQueue {
         last = end;
     }
 
+    /** The same for chunks with {@linkplain Gaps gaps}: only what the socket does not take at once is copied and appended. */
+    void writeOrEnqueue(@Nullable Chunk chunks, long bytes, ChannelHandlerContext context) {
+        boolean isIdle = first == null && socketPendingBytes(context.channel()) == 0;
+        long sent = isIdle ? loop.gatheringWrites().write(chunks, context) : 0;
+        handedBytes += sent;
+        Chunk rest = dropSent(chunks, sent);
+        for (Chunk chunk = rest; chunk != null; chunk = chunk.next) {
+            chunk.fillGaps();
+        }
+        enqueue(rest, bytes - sent);
+    }
+
+    /** Returns what follows the first {@code sent} bytes. */
+    private @Nullable Chunk dropSent(@Nullable Chunk chunks, long sent) {
+        Chunk chunk = chunks;
+        long left = sent;
+        while (chunk != null && left >= chunk.length()) {
+            left -= chunk.length();
+            Chunk next = chunk.next;
+            chunk.next = null;
+            chunk.forgetGaps();
+            loop.spareChunks().takeBack(chunk);
+            chunk = next;
+        }
+        if (chunk != null && left > 0) {
+            chunk.dropFirst((int) left);
+        }
+        return chunk;
+    }
+
     /** Writes as much as the socket takes. */
     void flush(ChannelHandlerContext context) {
         Channel channel = context.channel();

@@ -12,7 +12,8 @@ public final class ReadSize {
     /** Where a channel has its read size, if that can vary. */
     public static final AttributeKey<ReadSize> KEY = AttributeKey.valueOf(ReadSize.class, "size");
 
-    static final int BYTES_MAX = 1 << 20;
+    /** More would not stay in a processor's cache until it is written. */
+    static final int BYTES_MAX = 512 << 10;
 
     private static final long SERVING_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
 

@@ -12,16 +12,20 @@ public final class Staging {
     private final IntFunction<Chunk> chunkOfCapacity;
     private @Nullable Chunk first;
     private @Nullable Chunk last;
+    private final @Nullable CurrentRead read;
+    private boolean hasGaps;
     private long bytes;
     private long messages;
     private long messageBytes;
 
     /** An empty one. */
     public Staging(ByteBufAllocator allocator) {
-        this(capacity -> Chunk.allocate(allocator, capacity));
+        this(capacity -> Chunk.allocate(allocator, capacity), null);
     }
 
-    Staging(IntFunction<Chunk> chunkOfCapacity) {
+    /** @param read of the thread that fills and flushes it; null if another thread writes the chunks, later */
+    Staging(IntFunction<Chunk> chunkOfCapacity, @Nullable CurrentRead read) {
+        this.read = read;
         this.chunkOfCapacity = chunkOfCapacity;
     }
 
@@ -65,6 +69,19 @@ public final class Staging {
         return chunk;
     }
 
+    /** Puts bytes of a message into its {@code chunk}, or leaves a {@linkplain Gaps gap} for many that were just read. */
+    public void putPayload(Chunk chunk, byte[] source, int offset, int count) {
+        if (count >= Gaps.BYTES_MIN && read != null && read.lend(chunk, source, offset, count)) {
+            hasGaps = true;
+        } else {
+            chunk.put(source, offset, count);
+        }
+    }
+
+    boolean hasGaps() {
+        return hasGaps;
+    }
+
     private Chunk chunkFor(int needed) {
         Chunk chunk = last;
         return chunk != null && chunk.room() >= needed ? chunk : addChunk(needed);
@@ -88,6 +105,7 @@ public final class Staging {
         Chunk chunks = first;
         first = null;
         last = null;
+        hasGaps = false;
         bytes = 0;
         messages = 0;
         messageBytes = 0;

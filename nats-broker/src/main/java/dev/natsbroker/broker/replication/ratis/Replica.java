@@ -104,9 +104,8 @@ final class Replica implements ReplicatedLog {
     private void forget(Engine engine) {
         try {
             engine.store.forget(seat.dispensable(), engine.tuning().tailBytes());
-            // The tail is for members that lack it, and for a repair from an older checkpoint than the own. If neither
-            // can
-            // occur, its files are the cheapest place for the next entries.
+            // The tail is for members that lack it, and for a repair from an older checkpoint than this one.
+            // If neither can occur, its files are the cheapest place for the next entries.
             engine.store.forget(Math.min(seat.dispensable(), engine.oldestCheckpoint), 0);
         } catch (IOException | RuntimeException e) {
             engine.fail(e);
