@@ -79,7 +79,7 @@ public final class PeerMessages {
             Chunk chunk = target.beginMessage(
                     VERB_LENGTH + fields.length + subjectLength + 1 + tailLength, message.bodyLength());
             putHead(chunk, message, message.headersLength() > 0 ? HMSG : verb);
-            target.putPayload(chunk, message.tailBuffer(), message.tailOffset(), tailLength);
+            target.putTail(chunk, message);
         } else {
             appendInParts(target, message, queues, message.headersLength());
         }
@@ -139,7 +139,7 @@ public final class PeerMessages {
         chunk.putNumber(body);
         chunk.put('\r');
         chunk.put('\n');
-        target.putPayload(chunk, message.buffer(), message.bodyOffset() + message.headersLength() - headers, body);
+        target.putBody(chunk, message.buffer(), message.bodyOffset() + message.headersLength() - headers, body);
         chunk.put('\r');
         chunk.put('\n');
     }

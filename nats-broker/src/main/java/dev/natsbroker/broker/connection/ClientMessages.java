@@ -40,7 +40,7 @@ final class ClientMessages {
             chunk.put('H');
         }
         putHead(chunk, message, sid);
-        target.putPayload(chunk, message.tailBuffer(), message.tailOffset(), tailLength);
+        target.putTail(chunk, message);
     }
 
     private static void putHead(Chunk chunk, Message message, byte[] sid) {
@@ -72,7 +72,7 @@ final class ClientMessages {
         }
         chunk.putNumber(payloadLength);
         putLineEnd(chunk);
-        target.putPayload(chunk, message.buffer(), message.bodyOffset() + message.headersLength(), payloadLength);
+        target.putBody(chunk, message.buffer(), message.bodyOffset() + message.headersLength(), payloadLength);
         putLineEnd(chunk);
     }
 

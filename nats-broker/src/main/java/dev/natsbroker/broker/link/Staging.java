@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.link;
 
+import dev.natsbroker.broker.message.Message;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -69,8 +70,22 @@ public final class Staging {
         return chunk;
     }
 
-    /** Puts bytes of a message into its {@code chunk}, or leaves a {@linkplain Gaps gap} for many that were just read. */
-    public void putPayload(Chunk chunk, byte[] source, int offset, int count) {
+    /** Puts the tail of {@code message} into its {@code chunk}. */
+    public void putTail(Chunk chunk, Message message) {
+        byte[] tail = message.tailBuffer();
+        int bodyLength = message.bodyLength() + 2; // with its CRLF
+        if (bodyLength < Gaps.BYTES_MIN) {
+            chunk.put(tail, message.tailOffset(), message.tailLength());
+        } else {
+            // The decoder may have rearranged the control line, so that differs from what was read.
+            int lineLength = message.tailLength() - bodyLength;
+            chunk.put(tail, message.tailOffset(), lineLength);
+            putBody(chunk, tail, message.tailOffset() + lineLength, bodyLength);
+        }
+    }
+
+    /** Puts headers or payload into a message's {@code chunk}, or leaves a {@linkplain Gaps gap} for many bytes that were just read. */
+    public void putBody(Chunk chunk, byte[] source, int offset, int count) {
         if (count >= Gaps.BYTES_MIN && read != null && read.lend(chunk, source, offset, count)) {
             hasGaps = true;
         } else {

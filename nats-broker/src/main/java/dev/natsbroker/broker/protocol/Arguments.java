@@ -38,6 +38,13 @@ public final class Arguments {
         }
     }
 
+    void move(int distance) {
+        for (int i = 0; i < count; i++) {
+            starts[i] += distance;
+            ends[i] += distance;
+        }
+    }
+
     /** The bytes that the ranges point into. */
     public byte[] buffer() {
         return buffer;

@@ -119,6 +119,12 @@ final class ControlLine {
         return end > start && bytes[end - 1] == '\r' ? end - 1 : end;
     }
 
+    /** Shows the same line {@code distance} bytes further on. */
+    void move(int distance) {
+        arguments.move(distance);
+        end += distance;
+    }
+
     Arguments arguments() {
         return arguments;
     }

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.protocol;
 
 import dev.natsbroker.broker.message.QueueNames;
+import dev.natsbroker.broker.subject.Subjects;
 
 /** Recognises the operations that servers send to each other: over routes, gateways and leaf node connections. */
 public final class PeerDecoder extends OperationDecoder<PeerOperations> {
@@ -105,10 +106,29 @@ public final class PeerDecoder extends OperationDecoder<PeerOperations> {
             return violation(peer, ProtocolError.MAX_PAYLOAD);
         }
         int next = messageEnd(peer, bytes, at, line.end() + message.size(), to);
-        if (next >= 0) {
+        return next < 0 ? next : passBurst(peer, bytes, at, next - at, to);
+    }
+
+    /**
+     * Passes on the message of {@code length} bytes at {@code first}, and those that repeat its control line: comparing a line costs less than
+     * reading it. Returns the position after them.
+     */
+    private int passBurst(PeerOperations peer, byte[] bytes, int first, int length, int to) {
+        int lineLength = line.end() - first;
+        int end = first + length;
+        while (true) {
             message.show(line, bytes);
             peer.onMessage(message);
+            boolean isRepeated = !message.hasReply() // showing one changes the line
+                    && to - end >= length
+                    && Subjects.equal(bytes, first, bytes, end, lineLength)
+                    && bytes[end + length - 2] == '\r'
+                    && bytes[end + length - 1] == '\n';
+            if (!isRepeated || !peer.isDecoding()) {
+                return end;
+            }
+            line.move(length);
+            end += length;
         }
-        return next;
     }
 }

@@ -93,6 +93,10 @@ public final class PeerMessage {
         return size;
     }
 
+    boolean hasReply() {
+        return replyIndex >= 0;
+    }
+
     /** Shows the message whose body follows {@code line}. What has to stand together is moved in place. */
     void show(ControlLine line, byte[] bytes) {
         Arguments fields = line.arguments();

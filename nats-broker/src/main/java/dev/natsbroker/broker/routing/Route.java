@@ -1,9 +1,11 @@
 package dev.natsbroker.broker.routing;
 
+import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.Matches;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The receivers of one subject as found at two generations of an account's interest. Immutable; owned by the cache of one thread.
@@ -18,6 +20,7 @@ final class Route {
     private final byte[] key;
     private final Matches<Subscription> matches;
     private final boolean local;
+    private final @Nullable LinkSink onlyLink;
 
     Route(
             byte[] bytes,
@@ -35,6 +38,12 @@ final class Route {
         this.key = Arrays.copyOfRange(bytes, offset, offset + length);
         this.matches = matches;
         this.local = isLocal(matches);
+        this.onlyLink = onlyLink(matches);
+    }
+
+    private static @Nullable LinkSink onlyLink(Matches<Subscription> matches) {
+        boolean isSingle = matches.plainCount() == 1 && matches.groupCount() == 0;
+        return isSingle && matches.plain(0).sink() instanceof LinkSink link ? link : null;
     }
 
     private static boolean isLocal(Matches<Subscription> matches) {
@@ -79,5 +88,11 @@ final class Route {
     /** Whether all receivers are in this account and on this server. */
     boolean isLocal() {
         return local;
+    }
+
+    /** The way to another server, if its one plain subscription is all that listens; otherwise null. */
+    @Nullable
+    LinkSink onlyLink() {
+        return onlyLink;
     }
 }

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.routing;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
@@ -103,9 +104,12 @@ public final class Router {
     public int publish(Message message, RouteCache routes, MessageSource source) {
         Route route = routes.find(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
         Matches<Subscription> matches = route.matches();
-
-        if (!route.isLocal() || source.isForGroupsOnly() || source == MessageSource.SERVICE_IMPORT) {
+        if (source.isForGroupsOnly() || source == MessageSource.SERVICE_IMPORT) {
             return wide.deliver(message, matches, source, null);
+        }
+        if (!route.isLocal()) {
+            LinkSink link = route.onlyLink();
+            return link == null ? wide.deliver(message, matches, source, null) : wide.deliverTo(link, message, source);
         }
         MessageSink skipped = source.skipped();
         int taken = 0;

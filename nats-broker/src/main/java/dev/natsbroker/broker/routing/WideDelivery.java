@@ -42,6 +42,8 @@ final class WideDelivery {
     /** Used again for each message; {@link #used} of them are in use. */
     private final List<Departure> departures = new ArrayList<>();
 
+    private final QueueNames noQueues = new QueueNames();
+
     private int used;
     private int taken;
 
@@ -77,6 +79,15 @@ final class WideDelivery {
         depart(message, source);
         int takenHere = taken;
         return takenHere + cross(message, matches, source, tracer == null ? null : tracer.trace());
+    }
+
+    /** The same if only plain subscriptions of one other server match, so that there is nothing to choose or to collect. */
+    int deliverTo(LinkSink link, Message message, MessageSource source) {
+        boolean isTaken = link != source.skipped()
+                && link.takesFrom(source, false)
+                && link.forward(message, source, noQueues, batch);
+        batch.flushIfWide();
+        return isTaken ? 1 : 0;
     }
 
     /** Takes the message into other accounts. Last, because it may come back here there. */
