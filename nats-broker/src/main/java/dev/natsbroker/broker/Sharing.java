@@ -6,6 +6,7 @@ import dev.natsbroker.broker.account.ImportedStreams;
 import dev.natsbroker.broker.account.StreamImport;
 import dev.natsbroker.broker.config.AccountOptions;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.ExportLookup;
 import dev.natsbroker.broker.config.ExportOptions;
 import dev.natsbroker.broker.config.ImportOptions;
 import dev.natsbroker.broker.config.LatencyOptions;
@@ -21,7 +22,6 @@ import dev.natsbroker.broker.routing.ServiceLatency;
 import dev.natsbroker.broker.routing.ServiceResponses;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.subject.SubjectPairing;
-import dev.natsbroker.broker.subject.Subjects;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -180,10 +180,8 @@ final class Sharing {
 
     /** The export that allows an import; there is one, because the options are valid. */
     private static ExportOptions exportOf(ImportOptions imported, Map<String, AccountOptions> byName) {
-        return byName.getOrDefault(imported.account(), AccountOptions.of(imported.account())).exports().stream()
-                .filter(export ->
-                        export.kind() == imported.kind() && Subjects.covers(export.subject(), imported.subject()))
-                .findFirst()
-                .orElseGet(() -> ExportOptions.service(imported.subject()));
+        AccountOptions exporter = byName.get(imported.account());
+        ExportOptions export = exporter == null ? null : ExportLookup.find(exporter.exports(), imported);
+        return export == null ? ExportOptions.service(imported.subject()) : export;
     }
 }

@@ -97,20 +97,14 @@ public final class SharingCheck {
                     + GoFormat.quote(imported.localSubject()) + " to " + GoFormat.quote(imported.subject()) + ": "
                     + e.reason();
         }
-        byte[] subject = pairing.fromPattern();
-        if (exporter.exports().stream().noneMatch(export -> allows(export, importer, imported.kind(), subject))) {
+        ExportOptions export = ExportLookup.find(exporter.exports(), imported);
+        if (export == null || !allows(export, importer, pairing.fromPattern())) {
             return name(imported.kind()) + " import not authorized";
         }
         return formsCycle(importer, pairing.toPattern(), imported, new HashSet<>()) ? "import forms a cycle" : null;
     }
 
-    private static boolean allows(ExportOptions export, String importer, SharedKind kind, byte[] subject) {
-        byte[] exported = bytes(export.subject());
-        if (export.kind() != kind
-                || !Subjects.isValid(subject, 0, subject.length)
-                || !Subjects.covers(exported, subject)) {
-            return false;
-        }
+    private static boolean allows(ExportOptions export, String importer, byte[] subject) {
         if (export.accountTokenPosition() > 0) {
             String[] tokens = new String(subject, StandardCharsets.UTF_8).split("\\.");
             return tokens[export.accountTokenPosition() - 1].equals(importer);

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.config.AccountOptions;
+import dev.natsbroker.broker.config.ExportLookup;
 import dev.natsbroker.broker.config.ExportOptions;
 import dev.natsbroker.broker.config.ImportOptions;
 import dev.natsbroker.broker.config.MappingOptions;
@@ -30,6 +31,9 @@ final class AccountSet {
     private final ServerLog log;
     private final Map<String, AccountOptions> accounts = new LinkedHashMap<>();
     private final Map<String, List<Activations>> privateExports = new HashMap<>();
+
+    /** The exports as they were signed. One that is left out still decides about its subject, or a wider one would open it. */
+    private final Map<String, List<ExportOptions>> signedExports = new HashMap<>();
 
     private long changesAt;
 
@@ -69,7 +73,9 @@ final class AccountSet {
     private boolean read(TrustedAccount account) {
         try {
             AccountRules.requireKept(account.token(), tokens);
-            accounts.put(account.key(), AccountReader.read(account.token()));
+            AccountOptions read = AccountReader.read(account.token());
+            accounts.put(account.key(), read);
+            signedExports.put(account.key(), read.exports());
             return true;
         } catch (IllegalArgumentException e) {
             log.warn("The JWT of account " + account.key() + " cannot be used, and nobody can log in to it: "
@@ -101,16 +107,23 @@ final class AccountSet {
         Set<String> seen = new HashSet<>();
         return account.imports().stream()
                 .filter(imported -> isFine(key, check.problemOf(key, imported)))
-                .filter(imported -> isFine(key, missingActivation(key, imported)))
+                .filter(imported -> isFine(key, refusalByExport(key, imported, check)))
                 .filter(imported -> seen.add(imported.kind() + " " + imported.account() + ' ' + imported.subject()))
                 .toArray(ImportOptions[]::new);
     }
 
-    private @Nullable String missingActivation(String key, ImportOptions imported) {
+    private @Nullable String refusalByExport(String key, ImportOptions imported, SharingCheck check) {
+        ExportOptions export = ExportLookup.find(signedExports.getOrDefault(imported.account(), List.of()), imported);
+        return export == null || check.problemOf(export) != null
+                ? "the import of " + imported.subject() + " has no valid export: ask the exporter to correct it"
+                : missingActivation(key, imported, export);
+    }
+
+    private @Nullable String missingActivation(String key, ImportOptions imported, ExportOptions export) {
         TrustedAccount importer = Objects.requireNonNull(trusted.get(key));
         boolean isAllowed = privateExports.getOrDefault(imported.account(), List.of()).stream()
-                .filter(export -> export.concerns(imported))
-                .allMatch(export -> export.allows(importer, imported, seconds));
+                .filter(activations -> activations.areFor(export))
+                .allMatch(activations -> activations.allows(importer, imported, seconds));
         return isAllowed
                 ? null
                 : "the import of " + imported.subject() + " has no valid activation token: ask the exporter for one";

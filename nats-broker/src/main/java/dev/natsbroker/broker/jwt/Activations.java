@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jwt;
 
+import dev.natsbroker.broker.config.ExportOptions;
 import dev.natsbroker.broker.config.ImportOptions;
 import dev.natsbroker.broker.subject.SubjectPairing;
 import dev.natsbroker.broker.subject.Subjects;
@@ -31,9 +32,10 @@ record Activations(TrustedAccount exporter, JsonNode export, VerifiedTokens toke
         return activations;
     }
 
-    /** Whether the export is about all that an import takes. */
-    boolean concerns(ImportOptions imported) {
-        return AccountReader.kind(export) == imported.kind() && covers(export, imported);
+    /** Whether these are the activations of that export. */
+    boolean areFor(ExportOptions read) {
+        return AccountReader.kind(export) == read.kind()
+                && export.path("subject").asString("").equals(read.subject());
     }
 
     /** Whether an account may have this import at a time: an activation for one part of an export opens no other part. */
@@ -41,7 +43,7 @@ record Activations(TrustedAccount exporter, JsonNode export, VerifiedTokens toke
         return of(importer).stream().anyMatch(token -> token.isValidAt(seconds) && covers(token.nats(), imported));
     }
 
-    /** Whether the subject of an export or an activation covers what an import takes, however that writes its wildcards. */
+    /** Whether the subject of an activation covers what an import takes, however that writes its wildcards. */
     static boolean covers(JsonNode granted, ImportOptions imported) {
         return Subjects.covers(
                 granted.path("subject").asString("").getBytes(StandardCharsets.UTF_8),

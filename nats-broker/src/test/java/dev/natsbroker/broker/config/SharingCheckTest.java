@@ -24,6 +24,10 @@ class SharingCheckTest {
                 "{service:\"x.*\",account_token_position:2} | {service:{account:A,subject:x.C}} | Error adding service import \"x.C\": service import not authorized",
                 "{service:x.y,account_token_position:2} |  | Error adding service export \"x.y\": account_token_position 2 is not that of a * in the subject",
                 "{service:x.y} | {service:{account:A,subject:\"x.*\"}} | Error adding service import \"x.*\": service import not authorized",
+                "{service:\"x.>\"},{service:x.y,accounts:[C]} | {service:{account:A,subject:x.y}} | Error adding service import \"x.y\": service import not authorized",
+                "{stream:x.y,accounts:[C]},{stream:\"x.>\"} | {stream:{account:A,subject:x.y}} | Error adding stream import \"x.y\": stream import not authorized",
+                "{service:\">\"},{service:\"x.*\",accounts:[C]} | {service:{account:A,subject:\"x.$1\"},to:\"l.*\"} | Error adding service import \"x.$1\": service import not authorized",
+                "{service:x.y},{service:x.y,accounts:[C]} | {service:{account:A,subject:x.y}} | Error adding service import \"x.y\": service import not authorized",
                 "{service:x} | {service:{account:C,subject:z},to:x} | Error adding service import \"z\": import forms a cycle",
             })
     void shouldRefuse(String exports, String imports, String problem) {
@@ -44,6 +48,10 @@ class SharingCheckTest {
                 "{service:\"x.*\"} | {service:{account:A,subject:x.y},to:z}",
                 "{service:\"x.*\",account_token_position:2} | {service:{account:A,subject:x.B}}",
                 "{service:x},{service:x} | ",
+                "{service:\"x.>\",accounts:[C]},{service:x.y} | {service:{account:A,subject:x.y}}",
+                "{service:\"x.>\"},{stream:x.y,accounts:[C]} | {service:{account:A,subject:x.y}}",
+                "{service:x,accounts:[C]},{service:x,accounts:[B]} | {service:{account:A,subject:x}}",
+                "{service:x,accounts:[B]},{service:x,accounts:[C]} | {service:{account:A,subject:x}}",
             })
     void shouldAccept(String exports, String imports) {
         BrokerOptions options = options(exports, imports);

@@ -19,14 +19,14 @@ class SharingTest {
             "    users: [ { user: a, password: a } ]",
             "    exports: [ { stream: \"pub.>\" }, { stream: priv, accounts: [ B ] }, { service: \"req.*\" },",
             "      { service: many, response_type: stream }, { service: parts, response_type: chunked },",
-            "      { service: open } ]",
+            "      { service: open }, { service: \"logs.>\" }, { service: logs.tail, response_type: stream } ]",
             "  }",
             "  B {",
             "    users: [ { user: b, password: b } ]",
             "    imports: [ { stream: { account: A, subject: \"pub.>\" }, prefix: fromA },",
             "      { stream: { account: A, subject: priv }, to: own },",
             "      { service: { account: A, subject: \"req.*\" }, to: \"ask.*\" },",
-            "      { service: { account: A, subject: parts } },",
+            "      { service: { account: A, subject: parts } }, { service: { account: A, subject: logs.tail } },",
             "      { service: { account: A, subject: many } }, { service: { account: A, subject: open }, share: true } ]",
             "    exports: [ { service: \"ask.*\" }, { stream: \"fromA.pub.>\" } ]",
             "  }",
@@ -174,7 +174,7 @@ class SharingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"many", "parts"})
+    @ValueSource(strings = {"many", "parts", "logs.tail"})
     void shouldGetAllResponsesUpToAnEmptyOne(String service) {
         // given
         a.send("SUB " + service + " 6\r\n").expectSilenceUntilPong();
