@@ -169,12 +169,11 @@ final class Sharing {
                         new Nuid(random)::next);
     }
 
-    private void watch(long nanos, Consumer<Router> task) {
+    private void watch(long dueNanos, Consumer<Router> task) {
         Lane lane = control.lane();
-        long due = clock.nanoTime() + nanos;
         lane.execute(() -> lane.timers()
                 .after(
-                        Math.max(0, due - clock.nanoTime()),
+                        Math.max(0, dueNanos - clock.nanoTime()),
                         () -> task.accept(control.publishers().router())));
     }
 

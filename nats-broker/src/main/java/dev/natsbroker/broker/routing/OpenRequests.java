@@ -135,12 +135,6 @@ final class OpenRequests {
         return true;
     }
 
-    /** Ends a request; returns whether it was open. */
-    boolean remove(long number) {
-        OpenRequest request = take(number);
-        return request != null && release(number, request, true);
-    }
-
     private static boolean isOfSlot(long number) {
         return (number & 1) == 0;
     }

@@ -9,6 +9,8 @@ import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.trace.Trace;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -46,8 +48,8 @@ public final class ServiceResponses implements AccountBridge {
 
     /** Looks whether a response is there when its time is over. */
     public interface Watch {
-        /** Runs {@code task} after {@code nanos}, on a thread that publishes by the router that the task gets. */
-        void watch(long nanos, Consumer<Router> task);
+        /** Runs {@code task} when the clock shows {@code dueNanos}, on a thread that publishes by the router that the task gets. */
+        void at(long dueNanos, Consumer<Router> task);
     }
 
     private final Account account;
@@ -56,6 +58,7 @@ public final class ServiceResponses implements AccountBridge {
     private final byte[] start;
     private final AtomicBoolean listens = new AtomicBoolean();
     private final OpenRequests open = new OpenRequests(IDS);
+    private final Map<Terms, MeasuredRequests> measured = new ConcurrentHashMap<>();
 
     /**
      * The responses of {@code account}.
@@ -121,13 +124,14 @@ public final class ServiceResponses implements AccountBridge {
         added.replyTo(request.buffer(), request.replyOffset(), request.replyLength(), now);
         long number = open.add(added, router.random());
         if (measurement != null) {
-            overdue.watch(terms.thresholdNanos(), later -> {
-                if (open.release(number, added, true)) {
-                    measurement.failed(ServiceLatency.TIMEOUT, later);
-                }
-            });
+            measuredOn(terms).add(added);
         }
         return number;
+    }
+
+    private MeasuredRequests measuredOn(Terms terms) {
+        return measured.computeIfAbsent(
+                terms, key -> new MeasuredRequests(open, key.thresholdNanos(), clock, overdue));
     }
 
     /** The subject in this account by which reports on a traced request reach {@code destination} in that of the requester. */
@@ -165,7 +169,14 @@ public final class ServiceResponses implements AccountBridge {
 
     /** Nobody has taken the request. */
     void forget(long number) {
-        open.remove(number);
+        OpenRequest request = open.take(number);
+        if (request == null) {
+            return;
+        }
+        if (request.measurement != null) {
+            measuredOn(request.terms).remove(request);
+        }
+        open.release(number, request, true);
     }
 
     @Override
@@ -201,6 +212,7 @@ public final class ServiceResponses implements AccountBridge {
                 return 0; // another one was quicker
             }
             if (measurement != null && isLast) {
+                measuredOn(request.terms).remove(request);
                 measurement.answered(response, router);
             }
             write(response, message);

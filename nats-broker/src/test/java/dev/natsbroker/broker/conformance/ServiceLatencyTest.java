@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -106,6 +107,34 @@ class ServiceLatencyTest {
         requester.expectSilenceUntilPong();
     }
 
+    @Test
+    void shouldGiveEachRequestItsOwnTime() {
+        // given
+        assumeTrue(server.hasManualClock());
+        service.send("SUB all 1\r\n").expectSilenceUntilPong();
+        String first = ask();
+        server.advance(Duration.ofMillis(50));
+        String second = ask();
+        server.advance(Duration.ofMillis(100));
+        String third = ask();
+        respondTo(first);
+        assertThat(metric().path("status").asInt()).isEqualTo(200);
+
+        // when
+        server.advance(Duration.ofMillis(110));
+
+        // then
+        assertThat(metric().path("status").asInt()).isEqualTo(504);
+
+        // when
+        respondTo(second);
+        respondTo(third);
+
+        // then
+        assertThat(metric().path("status").asInt()).isEqualTo(200);
+        watcher.expectSilenceUntilPong();
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -136,9 +165,23 @@ class ServiceLatencyTest {
 
     /** Responds to the next request that the service gets. */
     private void respond() {
+        respondTo(nextReplySubject());
+    }
+
+    /** Sends a request, and returns where the service has to reply. */
+    private String ask() {
+        requester.send("PUB all elsewhere 0\r\n\r\n").expectSilenceUntilPong();
+        return nextReplySubject();
+    }
+
+    private String nextReplySubject() {
         String[] words = service.readLine().split(" ");
         service.receive(Integer.parseInt(words[5]) + 2);
-        service.send("PUB " + words[3] + " 0\r\n\r\n").expectSilenceUntilPong();
+        return words[3];
+    }
+
+    private void respondTo(String subject) {
+        service.send("PUB " + subject + " 0\r\n\r\n").expectSilenceUntilPong();
     }
 
     private JsonNode metric() {
