@@ -5,6 +5,7 @@ import dev.natsbroker.broker.config.ExportLookup;
 import dev.natsbroker.broker.config.ExportOptions;
 import dev.natsbroker.broker.config.ImportOptions;
 import dev.natsbroker.broker.config.MappingOptions;
+import dev.natsbroker.broker.config.SharedKind;
 import dev.natsbroker.broker.config.SharingCheck;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.subject.MappingTable;
@@ -108,8 +109,17 @@ final class AccountSet {
         return account.imports().stream()
                 .filter(imported -> isFine(key, check.problemOf(key, imported)))
                 .filter(imported -> isFine(key, refusalByExport(key, imported, check)))
-                .filter(imported -> seen.add(imported.kind() + " " + imported.account() + ' ' + imported.subject()))
+                .filter(imported -> isFine(key, repetition(imported, seen)))
                 .toArray(ImportOptions[]::new);
+    }
+
+    /** A service may have several local subjects, and a stream only one, as with nats-server. */
+    private static @Nullable String repetition(ImportOptions imported, Set<String> seen) {
+        String subject = imported.kind() == SharedKind.SERVICE ? imported.localSubject() : imported.subject();
+        return seen.add(imported.kind() + " " + imported.account() + ' ' + subject)
+                ? null
+                : "there is already an import of " + subject + " from account " + imported.account()
+                        + ": remove one of them";
     }
 
     private @Nullable String refusalByExport(String key, ImportOptions imported, SharingCheck check) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What the log says of clients that were turned away. The texts are our own, so no nats-server is asked. */
+/** What the log says of clients and imports that were turned away. The texts are our own, so no nats-server is asked. */
 class RefusalLogTest {
     private static final NKey OPERATOR = Tokens.key(NKey.Type.OPERATOR);
     private static final NKey ACCOUNT = Tokens.key(NKey.Type.ACCOUNT);
@@ -82,17 +82,42 @@ class RefusalLogTest {
         assertThat(String.join("\n", lines)).doesNotContain(SECRET);
     }
 
+    @Test
+    void shouldSayThatAnImportIsLeftOut() {
+        NKey exporter = Tokens.key(NKey.Type.ACCOUNT);
+        String imported = "{'account':'" + exporter.publicKey() + "','subject':'svc','type':'service'}";
+
+        startWithWarnings(
+                        "operator: " + Tokens.operator(OPERATOR, ""),
+                        "resolver: MEMORY",
+                        "resolver_preload {",
+                        exporter.publicKey() + ": "
+                                + Tokens.account(OPERATOR, exporter, "", "'exports':[{'subject':'svc','type':'service'}]"),
+                        ACCOUNT.publicKey() + ": "
+                                + Tokens.account(OPERATOR, ACCOUNT, "", "'imports':[" + imported + ',' + imported + "]"),
+                        "}")
+                .close();
+
+        assertThat(lines)
+                .anyMatch(line -> line.startsWith("WRN")
+                        && line.contains(ACCOUNT.publicKey() + " is left out: there is already an import of svc"));
+    }
+
     private NatsBroker start(String... conf) {
+        NatsBroker broker = startWithWarnings(conf);
+        lines.clear(); // of the warnings about the configuration
+        return broker;
+    }
+
+    private NatsBroker startWithWarnings(String... conf) {
         BrokerOptions base = BrokerOptions.builder().host("127.0.0.1").port(0).build();
-        NatsBroker broker = NatsBroker.builder()
+        return NatsBroker.builder()
                 .options(ConfigLoader.ofProcess(MappingCheck.NONE)
                         .loadText(String.join("\n", conf), base)
                         .options())
                 .clock(new ManualClock(Instant.parse("2026-01-01T00:00:00Z")))
                 .log(new DebugLog())
                 .start();
-        lines.clear(); // of the warnings about the configuration
-        return broker;
     }
 
     private static void refuseNextRequest(RawClient service, String why) {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,41 @@ class SignedSharingTest {
         NKey importer = account("'imports':[" + imported(exporter, "svc.admin", "admin") + "]");
 
         assertThat(arrivals(importer, "admin", exporter)).hasSize(isImported ? 1 : 0);
+    }
+
+    @Test
+    void shouldImportOneServiceUnderTwoSubjects() {
+        NKey exporter = exporter();
+        NKey importer = account(
+                "'imports':[" + imported(exporter, "svc.a", "one") + ',' + imported(exporter, "svc.a", "two") + "]");
+
+        assertThat(arrivals(importer, "one", exporter)).containsExactly("svc.a");
+        assertThat(arrivals(importer, "two", exporter)).containsExactly("svc.a");
+    }
+
+    @Test
+    void shouldImportServicesOfTwoAccountsUnderOneSubject() {
+        NKey first = exporter();
+        NKey second = exporter();
+        NKey importer = account(
+                "'imports':[" + imported(first, "svc.a", "one") + ',' + imported(second, "svc.b", "one") + "]");
+
+        assertThat(arrivals(importer, "one", first)).containsExactly("svc.a");
+        assertThat(arrivals(importer, "one", second)).containsExactly("svc.b");
+    }
+
+    @Test
+    void shouldKeepTheFirstServiceOfAnAccountUnderOneSubject() {
+        assumeFalse(TestServer.isReference(), "nats-server refuses the whole account");
+        NKey exporter = exporter();
+        NKey importer = account(
+                "'imports':[" + imported(exporter, "svc.a", "one") + ',' + imported(exporter, "svc.b", "one") + "]");
+
+        assertThat(arrivals(importer, "one", exporter)).containsExactly("svc.a");
+    }
+
+    private NKey exporter() {
+        return account("'exports':[" + export("svc.*", "'name':'all'") + "]");
     }
 
     private NKey account(String nats) {
