@@ -25,6 +25,7 @@ final class TokenLimits {
                         .anyMatch(name -> claims.path(name).asLong(0) > 0)
                 || !claims.path("times").isEmpty()
                 || !claims.path("allowed_connection_types").isEmpty()
+                || TokenUsers.needsProxy(claims)
                 || !networks(claims).isEmpty();
     }
 

@@ -1,9 +1,11 @@
 package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.auth.NKey;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -37,6 +39,14 @@ class SigningKeysTest {
     @AfterEach
     void stop() {
         server.close();
+    }
+
+    @Test
+    void shouldNotStartWithAStrictnessOfTheWrongType() {
+        String operator = "operator: " + Tokens.operator(OPERATOR, "'strict_signing_key_usage':'yes'");
+
+        assertThatThrownBy(() -> EmbeddedServer.start(operator + "\nresolver: MEMORY"))
+                .hasMessageContaining("the claim strict_signing_key_usage has to be a JSON boolean");
     }
 
     @ParameterizedTest

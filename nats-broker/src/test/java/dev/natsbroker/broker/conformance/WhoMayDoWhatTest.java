@@ -80,7 +80,7 @@ class WhoMayDoWhatTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource({"ofConfiguredUsers", "ofSignedUsers", "ofSignedAccounts"})
+    @MethodSource({"ofConfiguredUsers", "ofSignedUsers", "ofSignedAccounts", "ofTypesOfClaims"})
     <T> void shouldAllowOneAndRefuseTheOther(String rule, T allowed, T refused, Predicate<T> attempt) {
         assertThat(attempt.test(allowed)).as("%s: %s", rule, allowed).isTrue();
         assertThat(attempt.test(refused)).as("%s: %s", rule, refused).isFalse();
@@ -168,6 +168,8 @@ class WhoMayDoWhatTest {
                 rule("signing key", SIGNING, Tokens.key(NKey.Type.ACCOUNT), key -> isIn(signedBy(key))),
                 rule("scope sets permissions", "", ",'pub':{'allow':['x']}", own -> isIn(scoped(own))),
                 rule("scope sets limits", "", ",'src':['127.0.0.0/8']", own -> isIn(scoped(own))),
+                rule("scope sets the proxy", "", ",'proxy_required':true", own -> isIn(scoped(own))),
+                rule("scope without a template", "", ",'pub':{'allow':['x']}", own -> isIn(scoped("", own))),
                 rule("template", "of.user", "of.other", subject -> may(operated.logIn(scoped("")), pub(subject))),
                 rule(
                         "signed permissions",
@@ -220,6 +222,37 @@ class WhoMayDoWhatTest {
                         "",
                         "'sub':'" + SIGNING.publicKey() + "'",
                         other -> imports("pay.b", "pay.b", other)));
+    }
+
+    /** A claim of the wrong type must not count as missing. */
+    Stream<Arguments> ofTypesOfClaims() {
+        String scope = "'signing_keys':[{'key':'" + SIGNING.publicKey() + "','kind':%s}]";
+        String service = "'authorization':{'auth_users':['" + USER.publicKey() + "'],%s}";
+        return Stream.of(
+                ofUser("'src':%s", "[]", "10"),
+                ofUser("'src':%s", "['127.0.0.0/8']", "{'a':'127.0.0.0/8'}"),
+                ofUser("'proxy_required':%s", "false", "'yes'"),
+                ofUser("'bearer_token':%s", "true", "'true'"),
+                ofUser("'times_location':%s", "'UTC'", "['UTC']"),
+                ofUser("'resp':{'max':1,'ttl':%s}", "1000", "'1s'"),
+                ofUser("'tags':[%s]", "'a:b'", "['a:b']"),
+                ofUser("'issuer_account':%s", "''", "[]"),
+                rule("time beyond 64 bits", "'nbf':1", "'nbf':1e30", this::isInWithTimes),
+                ofAccount(service.formatted("'xkey':%s"), "''", "['X']"),
+                ofAccount(service.formatted("'allowed_accounts':%s"), "['*']", "{'a':'*'}"),
+                ofAccount(scope, "'user_scope'", "'other'"),
+                ofAccount("'revocations':{'*':%s}", "1", "1e30"),
+                ofAccount("'exports':[{'subject':'x','type':%s}]", "'service'", "'services'"),
+                ofAccount("'exports':[{'subject':'*','type':'stream','account_token_position':%s}]", "1", "4294967297"),
+                ofAccount("'mappings':{'a':%s}", "[{'subject':'b'}]", "'b'"));
+    }
+
+    private Arguments ofUser(String claim, String right, String wrong) {
+        return rule(claim, right, wrong, value -> isIn(user("", claim.formatted(value))));
+    }
+
+    private Arguments ofAccount(String claim, String right, String wrong) {
+        return rule(claim, right, wrong, value -> opens(OPERATOR, "", claim.formatted(value)));
     }
 
     // ---- attempts of any client ----
@@ -329,8 +362,17 @@ class WhoMayDoWhatTest {
     }
 
     private String scoped(String own) {
-        NKey account = account("'signing_keys':[{'kind':'user_scope','key':'" + SIGNING.publicKey()
-                + "','template':{'pub':{'allow':['of.{{name()}}']},'subs':-1,'payload':-1}}]");
+        return scoped(template("{'allow':['of.{{name()}}']}"), own);
+    }
+
+    private static String template(String publish) {
+        return ",'template':{'pub':" + publish + ",'subs':-1,'payload':-1}";
+    }
+
+    /** A user of a scoped key, in an account with the tag {@code region:west}. */
+    private String scoped(String template, String own) {
+        NKey account = account("'tags':['region:west'],'signing_keys':[{'kind':'user_scope','key':'"
+                + SIGNING.publicKey() + "'" + template + "}]");
         return Tokens.sign(
                 SIGNING, USER.publicKey(), "user", "", "'issuer_account':'" + account.publicKey() + "'" + own);
     }
