@@ -140,10 +140,11 @@ final class BrokerRuntime implements BrokerView {
             logins.requests()
                     .connect(accounts(), control, new LaneFailures(log, memory), LoginServices.patience(options));
             webSocket.open(options, network, clients, log, interceptors);
-            system = SystemService.start(
+            SystemService services = SystemService.start(
                     this, machine, control, pages, random, log, new LaneFailures(log, memory), administration());
+            system = services;
             ClusterService others = options.hasOtherServers()
-                    ? ClusterService.open(this, network, webSocket, random, log, authExecutor)
+                    ? ClusterService.open(this, network, webSocket, random, log, authExecutor, services)
                     : null;
             cluster = others;
             ClientListener bound = ClientListener.bind(

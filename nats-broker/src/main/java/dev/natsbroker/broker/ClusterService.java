@@ -74,10 +74,14 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
             WebSocketPort webSocket,
             RandomGenerator random,
             ServerLog log,
-            Executor slowLogins) {
+            Executor slowLogins,
+            SystemService system) {
         PeerHost host = new PeerHost(broker.clock(), log, random, broker.clients()::nextId, slowLogins);
         ClusterService opened = new ClusterService(broker, network, host);
         LeafService leafNodes = opened.leafNodes;
+        if (leafNodes != null) {
+            leafNodes.nodes().watch(system.services()::leafNodeConnected);
+        }
         if (leafNodes != null && leafNodes.address() != null) {
             webSocket.acceptLeafNodes(leafNodes.nodes()::accept);
         }

@@ -29,6 +29,17 @@ record EventWriter(BrokerView view, ServerIdentity server, Supplier<String> ids)
         });
     }
 
+    /** The server and an account: the subject says what has happened to it. */
+    byte[] writeAccount(String account) {
+        return GoJson.compact((JsonWritable) json -> {
+            json.writeStartObject();
+            json.writeName("server");
+            server.writeTo(json);
+            json.writeStringProperty("acc", account);
+            json.writeEndObject();
+        });
+    }
+
     /** The server alone: it says by the subject what it does. */
     byte[] writeServer() {
         return GoJson.compact(server);

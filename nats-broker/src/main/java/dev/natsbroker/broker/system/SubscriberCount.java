@@ -1,44 +1,80 @@
 package dev.natsbroker.broker.system;
 
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.account.Accounts;
+import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.JsonWritable;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Base64;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Counts the clients' subscriptions that a message would reach.
  *
+ * @param account the name of the account that they belong to
  * @param subject may have wildcards: then the subscriptions count that lie within it
  * @param queue only members of this queue group count; null for all subscriptions
  */
-record SubscriberCount(byte[] subject, byte @Nullable [] queue) {
-    /** Where it is asked for, outside of the other requests. */
-    static final String SUBSCRIBERS = "$SYS.DEBUG.SUBSCRIBERS";
-
-    /** Reads {@code subject [queue]}. */
-    static SubscriberCount read(byte[] body) {
+record SubscriberCount(String account, byte[] subject, byte @Nullable [] queue) {
+    /** Reads {@code subject [queue]}, as a client asks. */
+    static SubscriberCount ofText(String account, byte[] body) {
         String[] words = new String(body, StandardCharsets.UTF_8).strip().split("\\s+", -1);
-        return new SubscriberCount(bytes(words[0]), words.length == 1 ? null : bytes(words[1]));
+        return new SubscriberCount(account, bytes(words[0]), words.length == 1 ? null : bytes(words[1]));
+    }
+
+    /** Reads what {@link #json} writes; null if it is something else. */
+    static @Nullable SubscriberCount ofJson(byte[] body) {
+        try {
+            JsonNode json = GoJson.tree(body);
+            String queue = json.path("queue").asString("");
+            return new SubscriberCount(
+                    json.path("acc").asString(""),
+                    bytes(json.path("subject").asString("")),
+                    queue.isEmpty() ? null : Base64.getDecoder().decode(queue));
+        } catch (JacksonException | IllegalArgumentException e) {
+            return null;
+        }
     }
 
     private static byte[] bytes(String word) {
         return word.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** The number in {@code account}, as the answer holds it. */
-    byte[] in(Account account) {
+    /** The question as servers ask each other. */
+    byte[] json() {
+        return GoJson.compact((JsonWritable) json -> {
+            json.writeStartObject();
+            json.writeStringProperty("acc", account);
+            json.writeStringProperty("subject", new String(subject, StandardCharsets.UTF_8));
+            if (queue != null) {
+                json.writeStringProperty("queue", Base64.getEncoder().encodeToString(queue));
+            }
+            json.writeEndObject();
+        });
+    }
+
+    /** The number on this server; empty if the account has no clients here. */
+    OptionalInt in(Accounts accounts) {
+        Account found = accounts.find(account);
+        if (found == null || found.connections() == 0) {
+            return OptionalInt.empty();
+        }
         AtomicInteger count = new AtomicInteger();
         if (Subjects.isValid(subject, 0, subject.length)) {
-            account.interest().forEach(subscription -> {
+            found.interest().forEach(subscription -> {
                 if (isCounted(subscription)) {
                     count.incrementAndGet();
                 }
             });
         }
-        return bytes(count.toString());
+        return OptionalInt.of(count.get());
     }
 
     private boolean isCounted(Subscription subscription) {

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.system;
 
-import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.json.GoJson;
@@ -67,18 +66,8 @@ final class SystemAnswers {
         if (claims != null && request.token(2).equals("CLAIMS")) {
             return claims.answer(request.token(3), request.token(1), request.body());
         }
-        if (request.isForSubscribers()) {
-            return List.of(SubscriberCount.read(request.body()).in(askingAccount(request)));
-        }
         byte[] answer = answer(request);
         return answer == null ? List.of() : List.of(answer);
-    }
-
-    /** The system account, or one that imports the service from it. */
-    private Account askingAccount(SystemRequest request) {
-        MessageOrigin origin = request.origin();
-        Account asking = origin == null ? null : view.accounts().find(origin.account());
-        return asking == null ? request.account() : asking;
     }
 
     private byte @Nullable [] answer(SystemRequest request) {

@@ -203,6 +203,14 @@ final class SystemEvents implements ClientWatcher {
         }));
     }
 
+    /** A leaf node extends {@code account} now. */
+    void leafNodeConnected(String account) {
+        if (interest.isPresent()) {
+            lane.execute(() ->
+                    publisher.publish("$SYS.ACCOUNT." + account + ".LEAFNODE.CONNECT", events.writeAccount(account)));
+        }
+    }
+
     // ---- the server ----
 
     /** Somebody begins to listen. */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A request for the server, copied out of its message. Immutable. */
 final class SystemRequest {
-    /** What the subjects of requests begin with, but for {@link SubscriberCount#SUBSCRIBERS} and {@link #OLD_CLAIMS_UPDATE}. */
+    /** What the subjects of requests begin with, but for {@link SubscriberSurveys#OF_CLIENTS} and {@link #OLD_CLAIMS_UPDATE}. */
     static final String PREFIX = "$SYS.REQ.";
 
     /** Where account servers of the time before {@link #PREFIX} send the token of an account. */
@@ -50,6 +50,10 @@ final class SystemRequest {
         return account;
     }
 
+    String subject() {
+        return subject;
+    }
+
     /** A token after {@code $SYS.REQ.}, or else after {@code $SYS.}, from 0; empty if there are fewer. */
     String token(int index) {
         return index < tokens.length ? tokens[index] : "";
@@ -62,11 +66,6 @@ final class SystemRequest {
 
     byte[] body() {
         return body;
-    }
-
-    /** Whether it asks how many subscribers a subject has. */
-    boolean isForSubscribers() {
-        return subject.equals(SubscriberCount.SUBSCRIBERS);
     }
 
     /** Whether a monitoring page is asked for: the answer may be large. */

@@ -34,6 +34,10 @@ public final class SystemServices {
     /** What only the server of the client that asks can know. */
     private static final List<byte[]> USER_INFO = subjectsOf(List.of("USER.INFO"));
 
+    /** The server that is asked for subscribers asks the others itself. */
+    private static final List<byte[]> LOCAL_OF_SYSTEM =
+            List.of(USER_INFO.get(0), SubscriberSurveys.OF_CLIENTS.getBytes(StandardCharsets.UTF_8));
+
     private static final List<String> OF_SERVERS = List.of(
             "IDZ",
             "STATSZ",
@@ -74,6 +78,7 @@ public final class SystemServices {
     private final Administration administration;
     private final List<String> aboutClaims;
     private final @Nullable SystemEvents events;
+    private final @Nullable SubscriberSurveys subscribers;
     private final Map<Account, ServedAccount> served = new IdentityHashMap<>();
 
     /**
@@ -113,11 +118,15 @@ public final class SystemServices {
         this.events = system == null
                 ? null
                 : new SystemEvents(system, ways.lane(), ways.publishers(), writer, figures, ways.worker());
+        this.subscribers = system == null ? null : new SubscriberSurveys(view, system, ways);
     }
 
     /** Begins to answer, and to tell what happens. */
     public void start() {
         view.loops().forEach(loop -> loop.router().tracing().reportTo(traces));
+        if (subscribers != null) {
+            subscribers.start();
+        }
         serveAccounts();
         if (events != null) {
             view.clients().watch(events);
@@ -159,7 +168,7 @@ public final class SystemServices {
 
     private ServedAccount serve(Account account) {
         ServedAccount made = new ServedAccount(this, account, ways.publishers());
-        made.subscribe(ways.intake().localSinkOf(made), USER_INFO);
+        made.subscribe(ways.intake().localSinkOf(made), account.isSystem() ? LOCAL_OF_SYSTEM : USER_INFO);
         made.subscribe(ways.intake().sinkOf(made), account.isSystem() ? subjectsOfSystem() : OF_ACCOUNTS);
         return made;
     }
@@ -172,7 +181,7 @@ public final class SystemServices {
 
     private List<byte[]> subjectsOfSystem() {
         List<byte[]> subjects = new ArrayList<>(subjectsOf(requestsOfSystem()));
-        subjects.add(SubscriberCount.SUBSCRIBERS.getBytes(StandardCharsets.UTF_8));
+        subjects.add(SubscriberSurveys.OF_SERVERS.getBytes(StandardCharsets.UTF_8));
         if (!aboutClaims.isEmpty()) {
             subjects.add(SystemRequest.OLD_CLAIMS_UPDATE.getBytes(StandardCharsets.UTF_8));
         }
@@ -196,8 +205,19 @@ public final class SystemServices {
         }
     }
 
+    /** A leaf node extends {@code account} now. As with nats-server, that is an event in a super-cluster only. Any thread. */
+    public void leafNodeConnected(Account account) {
+        if (events != null && view.options().gateway().enabled()) {
+            events.leafNodeConnected(account.name());
+        }
+    }
+
     /** Works on a request. Called on the lane. */
     void begin(ServedAccount sender, SystemRequest request) {
+        if (subscribers != null && SubscriberSurveys.isFor(request)) {
+            subscribers.answer(request, payloads -> sender.finish(request, Encoding.NONE.headers(), payloads));
+            return;
+        }
         ways.worker().execute(() -> {
             Encoding encoding = request.isForPage() ? request.encoding() : Encoding.NONE;
             List<byte[]> payloads =

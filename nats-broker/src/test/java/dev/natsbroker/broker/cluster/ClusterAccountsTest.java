@@ -10,6 +10,8 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Accounts whose clients are connected to several servers. */
 class ClusterAccountsTest {
@@ -17,7 +19,7 @@ class ClusterAccountsTest {
     private final TestCluster cluster = TestCluster.startWith(2, "accounts: [A]", """
             accounts {
               A { users: [{user: a, password: a}], imports: [{service: {account: B, subject: svc}, to: ask}, {stream: {account: B, subject: news.>}, prefix: b}] }
-              B { users: [{user: b, password: b}], exports: [{service: svc}, {stream: news.>}], limits { max_connections: 2 } }
+              B { users: [{user: b, password: b}], exports: [{service: svc, latency: lat}, {stream: news.>}], limits { max_connections: 2 } }
               SYS { users: [{user: s, password: s}] }
             }
             system_account: SYS
@@ -37,6 +39,28 @@ class ClusterAccountsTest {
             service.send("PUB " + request[3] + " 2\r\nok\r\n");
 
             caller.expect("MSG inbox 9 2\r\nok\r\n");
+        }
+    }
+
+    @Test
+    void shouldMeasureAServiceOnAnotherServer() {
+        try (RawClient service = cluster.connect(0, "b");
+                RawClient caller = cluster.connect(1, "a")) {
+            service.send("SUB svc 1\r\nSUB lat 2\r\n").expectSilenceUntilPong();
+            cluster.awaitInterest(1, 2);
+
+            caller.send("SUB inbox 9\r\nPUB ask inbox 1\r\n?\r\n");
+            String[] request = service.readLine().split(" ", -1);
+            service.receive(Integer.parseInt(request[5]) + 2);
+            service.send("PUB " + request[3] + " 2\r\nok\r\n");
+
+            JsonNode metric = new JsonMapper().readTree(answer(service));
+            assertThat(metric.path("status").asInt()).isEqualTo(200);
+            assertThat(metric.path("requestor").path("acc").asString()).isEqualTo("A");
+            assertThat(metric.has("responder")).as("only its own server knows it").isFalse();
+            assertThat(metric.path("service").asLong())
+                    .isPositive()
+                    .isLessThanOrEqualTo(metric.path("total").asLong());
         }
     }
 

@@ -81,6 +81,30 @@ class MixedServersTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    void shouldCountTheSubscribersOfEachOther(boolean isOursAsked) {
+        String conf = """
+                accounts { SYS { users: [{user: s, password: s}] } }
+                system_account: SYS
+                no_auth_user: s
+                cluster { name: C, listen: "127.0.0.1:-1", routes: [%s] }
+                """;
+        TestServer asked = start(isOursAsked, "A", conf.formatted(""));
+        TestServer other = start(!isOursAsked, "B", conf.formatted("\"nats://127.0.0.1:" + asked.clusterPort() + '"'));
+        try (RawClient here = asked.connect().answeringPings();
+                RawClient there = other.connect().answeringPings()) {
+            awaitLink(here, there, "there");
+            here.send("SUB foo q 1\r\nSUB in 2\r\n").expectSilenceUntilPong();
+            there.send("SUB foo q 1\r\nSUB foo q 2\r\nSUB foo 3\r\n").expectSilenceUntilPong();
+
+            Await.until("the sum of both servers", () -> {
+                here.send("PUB $SYS.DEBUG.SUBSCRIBERS in 5\r\nfoo q\r\n").readLine();
+                return here.readLine().equals("3");
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
     void shouldFormASuperCluster(boolean isOursFirst) {
         TestServer first = start(isOursFirst, "A", "gateway { name: GA, listen: \"127.0.0.1:-1\" }");
         TestServer second = start(

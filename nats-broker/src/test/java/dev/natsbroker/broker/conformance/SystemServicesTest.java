@@ -219,6 +219,27 @@ class SystemServicesTest {
     }
 
     @Test
+    void shouldTellAnotherServerOfItsSubscribers() {
+        // given
+        try (RawClient listener = server.connect("\"user\":\"a\"", "\"pass\":\"a\"");
+ JetStreamWire asking = new JetStreamWire(server, "\"user\":\"s\"", "\"pass\":\"s\"")) {
+            listener.send("SUB foo 1\r\nSUB foo q 2\r\n").expectSilenceUntilPong();
+
+            // when
+            int ofNonsense = asking.request("$SYS.REQ.ACCOUNT.NSUBS", "{");
+            int ofUnusedAccount = asking.request("$SYS.REQ.ACCOUNT.NSUBS", "{'acc':'B','subject':'foo'}");
+            int ofAll = asking.request("$SYS.REQ.ACCOUNT.NSUBS", "{'acc':'A','subject':'foo'}");
+            int ofQueue = asking.request("$SYS.REQ.ACCOUNT.NSUBS", "{'acc':'A','subject':'foo','queue':'cQ=='}");
+
+            // then
+            assertThat(asking.next(ofAll).payload()).isEqualTo("2");
+            assertThat(asking.next(ofQueue).payload()).isEqualTo("1");
+            asking.expectNothing(ofNonsense);
+            asking.expectNothing(ofUnusedAccount);
+        }
+    }
+
+    @Test
     void shouldCountNoSubscribersOfTheServerItself() {
         assertThat(operator.ask("$SYS.DEBUG.SUBSCRIBERS", "$SYS.REQ.>").payload())
                 .isEqualTo("0");

@@ -57,6 +57,7 @@ public final class LeafNodes {
     private volatile List<LeafRemote> remotes = List.of();
     private volatile List<String> urls = List.of();
     private volatile List<String> urlsOfOthers = List.of();
+    private volatile Consumer<Account> onLeafNode = account -> {};
     private volatile boolean isStopped;
     private int nextLoop;
 
@@ -85,6 +86,11 @@ public final class LeafNodes {
     /** Takes over other certificates, for the connections from now on. */
     void use(@Nullable TlsSetup changed) {
         tls = changed;
+    }
+
+    /** From now on {@code listener} gets the account of each leaf node that this server becomes the hub of; on an event loop. */
+    public void watch(Consumer<Account> listener) {
+        onLeafNode = listener;
     }
 
     /** Accounts may have changed: ends the connections whose users were revoked. */
@@ -246,6 +252,9 @@ public final class LeafNodes {
                     }));
         }
         open.add(node);
+        if (!node.isSolicited() || !peer.isHub()) {
+            onLeafNode.accept(peer.account());
+        }
         host.log()
                 .info(node.connection().label() + "Leafnode connection " + (peer.isHub() ? "to hub" : "from") + " \""
                         + peer.name() + "\" for account " + peer.account().name());
