@@ -194,8 +194,8 @@ final class SharingReader {
         if (kind == null) {
             return null;
         }
-        if (kind == SharedKind.STREAM && draft.to != null && draft.prefix != null) {
-            throw element.error("Stream import can not have a 'prefix' and a 'to' property");
+        if (kind == SharedKind.STREAM && draft.toValue != null && draft.prefix != null) {
+            throw draft.toValue.error("Stream import can not have a 'prefix' and a 'to' property");
         }
         if (kind == SharedKind.SERVICE && draft.traceValue != null) {
             throw draft.traceValue.error("Detected allow_trace directive on a non-stream");
@@ -215,7 +215,10 @@ final class SharingReader {
             case "stream" -> draft.uses(SharedKind.STREAM, "Stream", value);
             case "service" -> draft.uses(SharedKind.SERVICE, "Service", value);
             case "prefix" -> draft.prefix = value.string();
-            case "to" -> draft.to = value.string();
+            case "to" -> {
+                draft.toValue = value;
+                draft.to = value.string();
+            }
             case "share" -> draft.share = value.bool();
             case "allow_trace" -> {
                 draft.traceValue = value;
@@ -254,6 +257,7 @@ final class SharingReader {
         private @Nullable SharedKind kind;
         private String account = "";
         private String subject = "";
+        private @Nullable ConfigValue toValue;
         private @Nullable String to;
         private @Nullable String prefix;
         private boolean share;

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.natsbroker.broker.auth.NKey;
 import java.nio.charset.StandardCharsets;
@@ -248,6 +249,25 @@ class OperatorModeTest {
         assertThat(second.readLine()).isEqualTo("-ERR 'maximum account active connections exceeded'");
         first.close();
         second.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"00:00:00", "23:00:00"})
+    void shouldEndASessionWithItsTimeOfDay(String start) {
+        // given
+        assumeTrue(server.hasManualClock(), "the clock has to show midnight");
+        String window = "'times':[{'start':'" + start + "','end':'00:00:02'}],'times_location':'UTC'";
+        try (RawClient client = connect(Tokens.user(A, USER, "", window), USER)) {
+            client.answeringPings().expect("PONG\r\n");
+            server.advance(Duration.ofSeconds(1));
+            client.expectSilenceUntilPong();
+
+            // when
+            server.advance(Duration.ofSeconds(1));
+
+            // then
+            assertThat(client.readLine()).isEqualTo("-ERR 'User Authentication Expired'");
+        }
     }
 
     @Test

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -80,6 +82,20 @@ class RefusalLogTest {
 
         assertThat(onlyComplaint()).contains("127.0.0.1", "origin not allowed: not in the allowed list");
         assertThat(String.join("\n", lines)).doesNotContain(SECRET);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"192.0.2.7, 192.0.2.7/127.0.0.1:", "2001:db8::7, 2001:db8::7/127.0.0.1:", "somebody, 127.0.0.1:"})
+    void shouldNameTheAddressThatAProxyHasForwarded(String header, String name) {
+        try (NatsBroker broker = start(
+                        "authorization { token: " + SECRET + " }",
+                        "websocket { host: 127.0.0.1, port: -1, no_tls: true }");
+                WebSocketClient client = WebSocketClient.open(
+                        Objects.requireNonNull(broker.webSocketUri()).getPort(), "X-Forwarded-For: " + header)) {
+            client.sendConnect().expect(VIOLATION);
+        }
+
+        assertThat(onlyComplaint()).startsWith("ERR " + name);
     }
 
     @Test

@@ -10,6 +10,8 @@ import dev.natsbroker.broker.auth.NKey;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -80,7 +82,7 @@ class WhoMayDoWhatTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource({"ofConfiguredUsers", "ofSignedUsers", "ofSignedAccounts", "ofTypesOfClaims"})
+    @MethodSource({"ofConfiguredUsers", "ofSignedUsers", "ofTemplates", "ofSignedAccounts", "ofTypesOfClaims"})
     <T> void shouldAllowOneAndRefuseTheOther(String rule, T allowed, T refused, Predicate<T> attempt) {
         assertThat(attempt.test(allowed)).as("%s: %s", rule, allowed).isTrue();
         assertThat(attempt.test(refused)).as("%s: %s", rule, refused).isFalse();
@@ -110,8 +112,8 @@ class WhoMayDoWhatTest {
                         subject -> reaches("owner", subject, "clerk", "orders.*")),
                 rule("default permissions", "public.1", "orders.1", subject -> may("guest", pub(subject))),
                 rule("own permissions win", "owner", "guest", user -> may(user, pub("orders.1"))),
-                rule("respond where asked", pub("asked"), pub("elsewhere"), this::mayRespond),
-                rule("respond once", pub("asked"), pub("asked").repeat(2), this::mayRespond),
+                rule("respond where asked", pub("asked"), pub("elsewhere"), this::mayRespondAsConfigured),
+                rule("respond once", pub("asked"), pub("asked").repeat(2), this::mayRespondAsConfigured),
                 rule("reserved reply", "mine", "_R_.a.b", reply -> may("owner", pub("x " + reply))),
                 rule("accounts are apart", "guest", "rival", user -> reaches("owner", "x", user)),
                 rule("stream for importers", "partner", "rival", user -> reaches("owner", "news.tea", user)),
@@ -182,6 +184,8 @@ class WhoMayDoWhatTest {
                         "",
                         own -> may(
                                 operated.logIn(user("'default_permissions':{'pub':{'deny':['x']}}", own)), pub("x"))),
+                rule("signed responses", pub("asked"), pub("elsewhere"), responses -> mayRespondAsSigned(1, responses)),
+                rule("number of responses", 2, 1, max -> mayRespondAsSigned(max, pub("asked").repeat(2))),
                 rule("whole token", 0, 40, cut -> isIn(user("", "").replaceAll(".{" + cut + "}$", ""))),
                 rule("list of subjects", "['x']", "'x'", deny -> isIn(user("", "'pub':{'deny':" + deny + "}"))),
                 rule("valid subjects", "['a.b']", "['a..b']", deny -> isIn(user("", "'pub':{'deny':" + deny + "}"))),
@@ -198,12 +202,35 @@ class WhoMayDoWhatTest {
                         byAccount -> isIn(Tokens.user(byAccount ? account("") : OPERATOR, USER, "", ""))));
     }
 
+    Stream<Arguments> ofTemplates() {
+        String site = ",'tags':['site:x']";
+        return Stream.of(
+                rule("subject()", USER, STRANGER, key -> mayPublish("{'allow':['{{subject()}}']}", "", key.publicKey())),
+                rule("account-name()", "account", "user", name -> mayPublish("{'allow':['{{account-name()}}']}", "", name)),
+                rule("account-subject()", true, false, this::mayPublishOnKeyOfAccount),
+                rule(
+                        "account-tag()",
+                        "west",
+                        "east",
+                        region -> mayPublish("{'allow':['{{account-tag(region)}}']}", ",'tags':['region:east']", region)),
+                rule("deny by a tag", "y", "x", subject -> mayPublish("{'deny':['{{tag(site)}}']}", site, subject)),
+                rule("deny needs its tag", site, "", tags -> isIn(scoped(template("{'deny':['{{tag(site)}}']}"), tags))),
+                rule("nothing left to allow", site, "", tags -> mayPublish("{'allow':['{{tag(site)}}']}", tags, "x")),
+                rule(
+                        "at most 4096 subjects",
+                        64,
+                        65,
+                        count -> isIn(scoped(template("{'deny':['{{tag(a)}}.{{tag(b)}}']}"), tags(count)))));
+    }
+
     Stream<Arguments> ofSignedAccounts() {
+        String imported = ",'imports':[{'subject':'news','account':'" + account("").publicKey() + "','type':'stream'}]";
         String export = ",'exports':[{'subject':'news.*','type':'stream'}]";
         return Stream.of(
                 rule("trusted operator", OPERATOR, Tokens.key(NKey.Type.OPERATOR), key -> opens(key, "", "")),
                 rule("account expiry", "'exp':4000000000", "'exp':1700000001", exp -> opens(OPERATOR, exp, "")),
                 rule("number of exports", 1, 0, max -> opens(OPERATOR, "", limits("'exports':" + max) + export)),
+                rule("number of imports", 1, 0, max -> opens(OPERATOR, "", limits("'imports':" + max) + imported)),
                 rule(
                         "wildcard exports",
                         true,
@@ -284,6 +311,12 @@ class WhoMayDoWhatTest {
         return receiver.send("UNSUB 1\r\nPING\r\n").readUntil("PONG").contains("MSG " + subject + ' ');
     }
 
+    private static boolean mayRespond(RawClient helper, RawClient requester, String responses) {
+        helper.send(sub("help")).expectSilenceUntilPong();
+        requester.send(pub("help asked")).expectSilenceUntilPong();
+        return may(helper.expect("MSG help 1 asked 0\r\n\r\n"), responses);
+    }
+
     // ---- attempts of configured users ----
 
     private static String login(String user, String password) {
@@ -328,12 +361,10 @@ class WhoMayDoWhatTest {
         }
     }
 
-    private boolean mayRespond(String responses) {
+    private boolean mayRespondAsConfigured(String responses) {
         try (RawClient helper = as("helper");
                 RawClient owner = as("owner")) {
-            helper.send(sub("help")).expectSilenceUntilPong();
-            owner.send(pub("help asked")).expectSilenceUntilPong();
-            return may(helper.expect("MSG help 1 asked 0\r\n\r\n"), responses);
+            return mayRespond(helper, owner, responses);
         }
     }
 
@@ -369,12 +400,40 @@ class WhoMayDoWhatTest {
         return ",'template':{'pub':" + publish + ",'subs':-1,'payload':-1}";
     }
 
-    /** A user of a scoped key, in an account with the tag {@code region:west}. */
     private String scoped(String template, String own) {
-        NKey account = account("'tags':['region:west'],'signing_keys':[{'kind':'user_scope','key':'"
-                + SIGNING.publicKey() + "'" + template + "}]");
+        return scopedUser(scopedAccount(template), own);
+    }
+
+    private NKey scopedAccount(String template) {
+        return account("'tags':['region:west'],'signing_keys':[{'kind':'user_scope','key':'" + SIGNING.publicKey() + "'"
+                + template + "}]");
+    }
+
+    private static String scopedUser(NKey account, String own) {
         return Tokens.sign(
                 SIGNING, USER.publicKey(), "user", "", "'issuer_account':'" + account.publicKey() + "'" + own);
+    }
+
+    /** So many values for each of the tags a and b. */
+    private static String tags(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> "'a:" + i + "','b:" + i + "'")
+                .collect(Collectors.joining(",", ",'tags':[", "]"));
+    }
+
+    private boolean mayPublish(String rules, String own, String subject) {
+        return may(operated.logIn(scoped(template(rules), own)), pub(subject));
+    }
+
+    private boolean mayPublishOnKeyOfAccount(boolean isOwn) {
+        NKey account = scopedAccount(template("{'allow':['{{account-subject()}}']}"));
+        return may(operated.logIn(scopedUser(account, "")), pub((isOwn ? account : SIGNING).publicKey()));
+    }
+
+    private boolean mayRespondAsSigned(int max, String responses) {
+        NKey account = account("");
+        String helper = Tokens.user(account, USER, "", "'resp':{'max':" + max + ",'ttl':60000000000}");
+        return mayRespond(operated.logIn(helper), operated.logIn(account), responses);
     }
 
     /** Three hours around the time that is so many hours away, in a zone where it is noon now. */
