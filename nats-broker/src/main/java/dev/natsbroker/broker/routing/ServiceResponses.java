@@ -130,8 +130,7 @@ public final class ServiceResponses implements AccountBridge {
     }
 
     private MeasuredRequests measuredOn(Terms terms) {
-        return measured.computeIfAbsent(
-                terms, key -> new MeasuredRequests(open, key.thresholdNanos(), clock, overdue));
+        return measured.computeIfAbsent(terms, key -> new MeasuredRequests(open, key.thresholdNanos(), clock, overdue));
     }
 
     /** The subject in this account by which reports on a traced request reach {@code destination} in that of the requester. */

@@ -85,7 +85,8 @@ final class SubscriberSurveys implements LaneReceiver {
             finish.accept(List.of());
             return;
         }
-        // A nats-server expects one answer from each server with clients of the account, so a 0 of another would displace one.
+        // A nats-server expects one answer from each server with clients of the account, so a 0 of another would
+        // displace one.
         countHere(question, here -> finish.accept(here.isPresent() ? answerOf(here.getAsInt()) : List.of()));
     }
 

@@ -78,9 +78,11 @@ class SystemAccountAcrossServersTest {
     }
 
     private static void awaitInterest(NatsBroker server, String subject) {
-        Await.until("interest in " + subject, () -> TestCluster.routes(server).stream()
-                .flatMap(route -> route.connection().subscriptions().stream())
-                .anyMatch(subscription -> subscription.subject().equals(subject)));
+        Await.until(
+                "interest in " + subject,
+                () -> TestCluster.routes(server).stream()
+                        .flatMap(route -> route.connection().subscriptions().stream())
+                        .anyMatch(subscription -> subscription.subject().equals(subject)));
     }
 
     private static RawClient connect(NatsBroker server, String user) {

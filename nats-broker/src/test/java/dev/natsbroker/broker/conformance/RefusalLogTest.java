@@ -108,9 +108,11 @@ class RefusalLogTest {
                         "resolver: MEMORY",
                         "resolver_preload {",
                         exporter.publicKey() + ": "
-                                + Tokens.account(OPERATOR, exporter, "", "'exports':[{'subject':'svc','type':'service'}]"),
+                                + Tokens.account(
+                                        OPERATOR, exporter, "", "'exports':[{'subject':'svc','type':'service'}]"),
                         ACCOUNT.publicKey() + ": "
-                                + Tokens.account(OPERATOR, ACCOUNT, "", "'imports':[" + imported + ',' + imported + "]"),
+                                + Tokens.account(
+                                        OPERATOR, ACCOUNT, "", "'imports':[" + imported + ',' + imported + "]"),
                         "}")
                 .close();
 

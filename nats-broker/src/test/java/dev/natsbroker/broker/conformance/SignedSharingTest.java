@@ -59,8 +59,8 @@ class SignedSharingTest {
     void shouldImportServicesOfTwoAccountsUnderOneSubject() {
         NKey first = exporter();
         NKey second = exporter();
-        NKey importer = account(
-                "'imports':[" + imported(first, "svc.a", "one") + ',' + imported(second, "svc.b", "one") + "]");
+        NKey importer =
+                account("'imports':[" + imported(first, "svc.a", "one") + ',' + imported(second, "svc.b", "one") + "]");
 
         assertThat(arrivals(importer, "one", first)).containsExactly("svc.a");
         assertThat(arrivals(importer, "one", second)).containsExactly("svc.b");

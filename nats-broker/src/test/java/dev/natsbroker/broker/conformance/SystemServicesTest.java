@@ -222,7 +222,7 @@ class SystemServicesTest {
     void shouldTellAnotherServerOfItsSubscribers() {
         // given
         try (RawClient listener = server.connect("\"user\":\"a\"", "\"pass\":\"a\"");
- JetStreamWire asking = new JetStreamWire(server, "\"user\":\"s\"", "\"pass\":\"s\"")) {
+                JetStreamWire asking = new JetStreamWire(server, "\"user\":\"s\"", "\"pass\":\"s\"")) {
             listener.send("SUB foo 1\r\nSUB foo q 2\r\n").expectSilenceUntilPong();
 
             // when

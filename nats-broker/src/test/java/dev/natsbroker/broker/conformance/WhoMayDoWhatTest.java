@@ -185,7 +185,11 @@ class WhoMayDoWhatTest {
                         own -> may(
                                 operated.logIn(user("'default_permissions':{'pub':{'deny':['x']}}", own)), pub("x"))),
                 rule("signed responses", pub("asked"), pub("elsewhere"), responses -> mayRespondAsSigned(1, responses)),
-                rule("number of responses", 2, 1, max -> mayRespondAsSigned(max, pub("asked").repeat(2))),
+                rule(
+                        "number of responses",
+                        2,
+                        1,
+                        max -> mayRespondAsSigned(max, pub("asked").repeat(2))),
                 rule("whole token", 0, 40, cut -> isIn(user("", "").replaceAll(".{" + cut + "}$", ""))),
                 rule("list of subjects", "['x']", "'x'", deny -> isIn(user("", "'pub':{'deny':" + deny + "}"))),
                 rule("valid subjects", "['a.b']", "['a..b']", deny -> isIn(user("", "'pub':{'deny':" + deny + "}"))),
@@ -205,16 +209,29 @@ class WhoMayDoWhatTest {
     Stream<Arguments> ofTemplates() {
         String site = ",'tags':['site:x']";
         return Stream.of(
-                rule("subject()", USER, STRANGER, key -> mayPublish("{'allow':['{{subject()}}']}", "", key.publicKey())),
-                rule("account-name()", "account", "user", name -> mayPublish("{'allow':['{{account-name()}}']}", "", name)),
+                rule(
+                        "subject()",
+                        USER,
+                        STRANGER,
+                        key -> mayPublish("{'allow':['{{subject()}}']}", "", key.publicKey())),
+                rule(
+                        "account-name()",
+                        "account",
+                        "user",
+                        name -> mayPublish("{'allow':['{{account-name()}}']}", "", name)),
                 rule("account-subject()", true, false, this::mayPublishOnKeyOfAccount),
                 rule(
                         "account-tag()",
                         "west",
                         "east",
-                        region -> mayPublish("{'allow':['{{account-tag(region)}}']}", ",'tags':['region:east']", region)),
+                        region ->
+                                mayPublish("{'allow':['{{account-tag(region)}}']}", ",'tags':['region:east']", region)),
                 rule("deny by a tag", "y", "x", subject -> mayPublish("{'deny':['{{tag(site)}}']}", site, subject)),
-                rule("deny needs its tag", site, "", tags -> isIn(scoped(template("{'deny':['{{tag(site)}}']}"), tags))),
+                rule(
+                        "deny needs its tag",
+                        site,
+                        "",
+                        tags -> isIn(scoped(template("{'deny':['{{tag(site)}}']}"), tags))),
                 rule("nothing left to allow", site, "", tags -> mayPublish("{'allow':['{{tag(site)}}']}", tags, "x")),
                 rule(
                         "at most 4096 subjects",
@@ -224,7 +241,8 @@ class WhoMayDoWhatTest {
     }
 
     Stream<Arguments> ofSignedAccounts() {
-        String imported = ",'imports':[{'subject':'news','account':'" + account("").publicKey() + "','type':'stream'}]";
+        String imported =
+                ",'imports':[{'subject':'news','account':'" + account("").publicKey() + "','type':'stream'}]";
         String export = ",'exports':[{'subject':'news.*','type':'stream'}]";
         return Stream.of(
                 rule("trusted operator", OPERATOR, Tokens.key(NKey.Type.OPERATOR), key -> opens(key, "", "")),

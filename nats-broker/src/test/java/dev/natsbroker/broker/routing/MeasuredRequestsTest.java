@@ -62,7 +62,8 @@ class MeasuredRequestsTest {
 
     private void respond(long number) {
         byte[] subject = responses.subjectOf(number, new byte[ServiceResponses.SUBJECT_LENGTH]);
-        Message response = new OutboundMessage().to(subject).body(NOTHING, NOTHING).view();
+        Message response =
+                new OutboundMessage().to(subject).body(NOTHING, NOTHING).view();
         responses.cross(response, MessageSource.SYSTEM, router, null);
     }
 }
