@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What the log says of clients that were turned away. The texts are our own, so no nats-server is asked. */
+/** What the log says of clients and imports that were turned away. The texts are our own, so no nats-server is asked. */
 class RefusalLogTest {
     private static final NKey OPERATOR = Tokens.key(NKey.Type.OPERATOR);
     private static final NKey ACCOUNT = Tokens.key(NKey.Type.ACCOUNT);
@@ -82,17 +84,58 @@ class RefusalLogTest {
         assertThat(String.join("\n", lines)).doesNotContain(SECRET);
     }
 
+    @ParameterizedTest
+    @CsvSource({"192.0.2.7, 192.0.2.7/127.0.0.1:", "2001:db8::7, 2001:db8::7/127.0.0.1:", "somebody, 127.0.0.1:"})
+    void shouldNameTheAddressThatAProxyHasForwarded(String header, String name) {
+        try (NatsBroker broker = start(
+                        "authorization { token: " + SECRET + " }",
+                        "websocket { host: 127.0.0.1, port: -1, no_tls: true }");
+                WebSocketClient client = WebSocketClient.open(
+                        Objects.requireNonNull(broker.webSocketUri()).getPort(), "X-Forwarded-For: " + header)) {
+            client.sendConnect().expect(VIOLATION);
+        }
+
+        assertThat(onlyComplaint()).startsWith("ERR " + name);
+    }
+
+    @Test
+    void shouldSayThatAnImportIsLeftOut() {
+        NKey exporter = Tokens.key(NKey.Type.ACCOUNT);
+        String imported = "{'account':'" + exporter.publicKey() + "','subject':'svc','type':'service'}";
+
+        startWithWarnings(
+                        "operator: " + Tokens.operator(OPERATOR, ""),
+                        "resolver: MEMORY",
+                        "resolver_preload {",
+                        exporter.publicKey() + ": "
+                                + Tokens.account(
+                                        OPERATOR, exporter, "", "'exports':[{'subject':'svc','type':'service'}]"),
+                        ACCOUNT.publicKey() + ": "
+                                + Tokens.account(
+                                        OPERATOR, ACCOUNT, "", "'imports':[" + imported + ',' + imported + "]"),
+                        "}")
+                .close();
+
+        assertThat(lines)
+                .anyMatch(line -> line.startsWith("WRN")
+                        && line.contains(ACCOUNT.publicKey() + " is left out: there is already an import of svc"));
+    }
+
     private NatsBroker start(String... conf) {
+        NatsBroker broker = startWithWarnings(conf);
+        lines.clear(); // of the warnings about the configuration
+        return broker;
+    }
+
+    private NatsBroker startWithWarnings(String... conf) {
         BrokerOptions base = BrokerOptions.builder().host("127.0.0.1").port(0).build();
-        NatsBroker broker = NatsBroker.builder()
+        return NatsBroker.builder()
                 .options(ConfigLoader.ofProcess(MappingCheck.NONE)
                         .loadText(String.join("\n", conf), base)
                         .options())
                 .clock(new ManualClock(Instant.parse("2026-01-01T00:00:00Z")))
                 .log(new DebugLog())
                 .start();
-        lines.clear(); // of the warnings about the configuration
-        return broker;
     }
 
     private static void refuseNextRequest(RawClient service, String why) {

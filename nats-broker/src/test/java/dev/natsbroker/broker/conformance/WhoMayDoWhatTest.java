@@ -10,6 +10,8 @@ import dev.natsbroker.broker.auth.NKey;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -80,7 +82,7 @@ class WhoMayDoWhatTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource({"ofConfiguredUsers", "ofSignedUsers", "ofSignedAccounts"})
+    @MethodSource({"ofConfiguredUsers", "ofSignedUsers", "ofTemplates", "ofSignedAccounts", "ofTypesOfClaims"})
     <T> void shouldAllowOneAndRefuseTheOther(String rule, T allowed, T refused, Predicate<T> attempt) {
         assertThat(attempt.test(allowed)).as("%s: %s", rule, allowed).isTrue();
         assertThat(attempt.test(refused)).as("%s: %s", rule, refused).isFalse();
@@ -110,8 +112,8 @@ class WhoMayDoWhatTest {
                         subject -> reaches("owner", subject, "clerk", "orders.*")),
                 rule("default permissions", "public.1", "orders.1", subject -> may("guest", pub(subject))),
                 rule("own permissions win", "owner", "guest", user -> may(user, pub("orders.1"))),
-                rule("respond where asked", pub("asked"), pub("elsewhere"), this::mayRespond),
-                rule("respond once", pub("asked"), pub("asked").repeat(2), this::mayRespond),
+                rule("respond where asked", pub("asked"), pub("elsewhere"), this::mayRespondAsConfigured),
+                rule("respond once", pub("asked"), pub("asked").repeat(2), this::mayRespondAsConfigured),
                 rule("reserved reply", "mine", "_R_.a.b", reply -> may("owner", pub("x " + reply))),
                 rule("accounts are apart", "guest", "rival", user -> reaches("owner", "x", user)),
                 rule("stream for importers", "partner", "rival", user -> reaches("owner", "news.tea", user)),
@@ -168,6 +170,8 @@ class WhoMayDoWhatTest {
                 rule("signing key", SIGNING, Tokens.key(NKey.Type.ACCOUNT), key -> isIn(signedBy(key))),
                 rule("scope sets permissions", "", ",'pub':{'allow':['x']}", own -> isIn(scoped(own))),
                 rule("scope sets limits", "", ",'src':['127.0.0.0/8']", own -> isIn(scoped(own))),
+                rule("scope sets the proxy", "", ",'proxy_required':true", own -> isIn(scoped(own))),
+                rule("scope without a template", "", ",'pub':{'allow':['x']}", own -> isIn(scoped("", own))),
                 rule("template", "of.user", "of.other", subject -> may(operated.logIn(scoped("")), pub(subject))),
                 rule(
                         "signed permissions",
@@ -180,6 +184,12 @@ class WhoMayDoWhatTest {
                         "",
                         own -> may(
                                 operated.logIn(user("'default_permissions':{'pub':{'deny':['x']}}", own)), pub("x"))),
+                rule("signed responses", pub("asked"), pub("elsewhere"), responses -> mayRespondAsSigned(1, responses)),
+                rule(
+                        "number of responses",
+                        2,
+                        1,
+                        max -> mayRespondAsSigned(max, pub("asked").repeat(2))),
                 rule("whole token", 0, 40, cut -> isIn(user("", "").replaceAll(".{" + cut + "}$", ""))),
                 rule("list of subjects", "['x']", "'x'", deny -> isIn(user("", "'pub':{'deny':" + deny + "}"))),
                 rule("valid subjects", "['a.b']", "['a..b']", deny -> isIn(user("", "'pub':{'deny':" + deny + "}"))),
@@ -196,12 +206,49 @@ class WhoMayDoWhatTest {
                         byAccount -> isIn(Tokens.user(byAccount ? account("") : OPERATOR, USER, "", ""))));
     }
 
+    Stream<Arguments> ofTemplates() {
+        String site = ",'tags':['site:x']";
+        return Stream.of(
+                rule(
+                        "subject()",
+                        USER,
+                        STRANGER,
+                        key -> mayPublish("{'allow':['{{subject()}}']}", "", key.publicKey())),
+                rule(
+                        "account-name()",
+                        "account",
+                        "user",
+                        name -> mayPublish("{'allow':['{{account-name()}}']}", "", name)),
+                rule("account-subject()", true, false, this::mayPublishOnKeyOfAccount),
+                rule(
+                        "account-tag()",
+                        "west",
+                        "east",
+                        region ->
+                                mayPublish("{'allow':['{{account-tag(region)}}']}", ",'tags':['region:east']", region)),
+                rule("deny by a tag", "y", "x", subject -> mayPublish("{'deny':['{{tag(site)}}']}", site, subject)),
+                rule(
+                        "deny needs its tag",
+                        site,
+                        "",
+                        tags -> isIn(scoped(template("{'deny':['{{tag(site)}}']}"), tags))),
+                rule("nothing left to allow", site, "", tags -> mayPublish("{'allow':['{{tag(site)}}']}", tags, "x")),
+                rule(
+                        "at most 4096 subjects",
+                        64,
+                        65,
+                        count -> isIn(scoped(template("{'deny':['{{tag(a)}}.{{tag(b)}}']}"), tags(count)))));
+    }
+
     Stream<Arguments> ofSignedAccounts() {
+        String imported =
+                ",'imports':[{'subject':'news','account':'" + account("").publicKey() + "','type':'stream'}]";
         String export = ",'exports':[{'subject':'news.*','type':'stream'}]";
         return Stream.of(
                 rule("trusted operator", OPERATOR, Tokens.key(NKey.Type.OPERATOR), key -> opens(key, "", "")),
                 rule("account expiry", "'exp':4000000000", "'exp':1700000001", exp -> opens(OPERATOR, exp, "")),
                 rule("number of exports", 1, 0, max -> opens(OPERATOR, "", limits("'exports':" + max) + export)),
+                rule("number of imports", 1, 0, max -> opens(OPERATOR, "", limits("'imports':" + max) + imported)),
                 rule(
                         "wildcard exports",
                         true,
@@ -220,6 +267,37 @@ class WhoMayDoWhatTest {
                         "",
                         "'sub':'" + SIGNING.publicKey() + "'",
                         other -> imports("pay.b", "pay.b", other)));
+    }
+
+    /** A claim of the wrong type must not count as missing. */
+    Stream<Arguments> ofTypesOfClaims() {
+        String scope = "'signing_keys':[{'key':'" + SIGNING.publicKey() + "','kind':%s}]";
+        String service = "'authorization':{'auth_users':['" + USER.publicKey() + "'],%s}";
+        return Stream.of(
+                ofUser("'src':%s", "[]", "10"),
+                ofUser("'src':%s", "['127.0.0.0/8']", "{'a':'127.0.0.0/8'}"),
+                ofUser("'proxy_required':%s", "false", "'yes'"),
+                ofUser("'bearer_token':%s", "true", "'true'"),
+                ofUser("'times_location':%s", "'UTC'", "['UTC']"),
+                ofUser("'resp':{'max':1,'ttl':%s}", "1000", "'1s'"),
+                ofUser("'tags':[%s]", "'a:b'", "['a:b']"),
+                ofUser("'issuer_account':%s", "''", "[]"),
+                rule("time beyond 64 bits", "'nbf':1", "'nbf':1e30", this::isInWithTimes),
+                ofAccount(service.formatted("'xkey':%s"), "''", "['X']"),
+                ofAccount(service.formatted("'allowed_accounts':%s"), "['*']", "{'a':'*'}"),
+                ofAccount(scope, "'user_scope'", "'other'"),
+                ofAccount("'revocations':{'*':%s}", "1", "1e30"),
+                ofAccount("'exports':[{'subject':'x','type':%s}]", "'service'", "'services'"),
+                ofAccount("'exports':[{'subject':'*','type':'stream','account_token_position':%s}]", "1", "4294967297"),
+                ofAccount("'mappings':{'a':%s}", "[{'subject':'b'}]", "'b'"));
+    }
+
+    private Arguments ofUser(String claim, String right, String wrong) {
+        return rule(claim, right, wrong, value -> isIn(user("", claim.formatted(value))));
+    }
+
+    private Arguments ofAccount(String claim, String right, String wrong) {
+        return rule(claim, right, wrong, value -> opens(OPERATOR, "", claim.formatted(value)));
     }
 
     // ---- attempts of any client ----
@@ -249,6 +327,12 @@ class WhoMayDoWhatTest {
         sender.send(pub(subject) + "PING\r\n").readUntil("PONG");
         // A subscription that outlives the attempt would keep a later request from its "no responders".
         return receiver.send("UNSUB 1\r\nPING\r\n").readUntil("PONG").contains("MSG " + subject + ' ');
+    }
+
+    private static boolean mayRespond(RawClient helper, RawClient requester, String responses) {
+        helper.send(sub("help")).expectSilenceUntilPong();
+        requester.send(pub("help asked")).expectSilenceUntilPong();
+        return may(helper.expect("MSG help 1 asked 0\r\n\r\n"), responses);
     }
 
     // ---- attempts of configured users ----
@@ -295,12 +379,10 @@ class WhoMayDoWhatTest {
         }
     }
 
-    private boolean mayRespond(String responses) {
+    private boolean mayRespondAsConfigured(String responses) {
         try (RawClient helper = as("helper");
                 RawClient owner = as("owner")) {
-            helper.send(sub("help")).expectSilenceUntilPong();
-            owner.send(pub("help asked")).expectSilenceUntilPong();
-            return may(helper.expect("MSG help 1 asked 0\r\n\r\n"), responses);
+            return mayRespond(helper, owner, responses);
         }
     }
 
@@ -329,10 +411,47 @@ class WhoMayDoWhatTest {
     }
 
     private String scoped(String own) {
-        NKey account = account("'signing_keys':[{'kind':'user_scope','key':'" + SIGNING.publicKey()
-                + "','template':{'pub':{'allow':['of.{{name()}}']},'subs':-1,'payload':-1}}]");
+        return scoped(template("{'allow':['of.{{name()}}']}"), own);
+    }
+
+    private static String template(String publish) {
+        return ",'template':{'pub':" + publish + ",'subs':-1,'payload':-1}";
+    }
+
+    private String scoped(String template, String own) {
+        return scopedUser(scopedAccount(template), own);
+    }
+
+    private NKey scopedAccount(String template) {
+        return account("'tags':['region:west'],'signing_keys':[{'kind':'user_scope','key':'" + SIGNING.publicKey() + "'"
+                + template + "}]");
+    }
+
+    private static String scopedUser(NKey account, String own) {
         return Tokens.sign(
                 SIGNING, USER.publicKey(), "user", "", "'issuer_account':'" + account.publicKey() + "'" + own);
+    }
+
+    /** So many values for each of the tags a and b. */
+    private static String tags(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> "'a:" + i + "','b:" + i + "'")
+                .collect(Collectors.joining(",", ",'tags':[", "]"));
+    }
+
+    private boolean mayPublish(String rules, String own, String subject) {
+        return may(operated.logIn(scoped(template(rules), own)), pub(subject));
+    }
+
+    private boolean mayPublishOnKeyOfAccount(boolean isOwn) {
+        NKey account = scopedAccount(template("{'allow':['{{account-subject()}}']}"));
+        return may(operated.logIn(scopedUser(account, "")), pub((isOwn ? account : SIGNING).publicKey()));
+    }
+
+    private boolean mayRespondAsSigned(int max, String responses) {
+        NKey account = account("");
+        String helper = Tokens.user(account, USER, "", "'resp':{'max':" + max + ",'ttl':60000000000}");
+        return mayRespond(operated.logIn(helper), operated.logIn(account), responses);
     }
 
     /** Three hours around the time that is so many hours away, in a zone where it is noon now. */
