@@ -1,6 +1,6 @@
 package dev.natsbroker.app;
 
-import dev.natsbroker.broker.runtime.UrlSecrets;
+import dev.natsbroker.broker.text.UrlSecrets;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;

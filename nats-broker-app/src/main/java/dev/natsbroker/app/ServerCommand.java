@@ -8,7 +8,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.CommandLine;
 import dev.natsbroker.broker.config.LoadedConfig;
 import dev.natsbroker.broker.config.SignalRequest;
-import dev.natsbroker.broker.runtime.UrlSecrets;
+import dev.natsbroker.broker.text.UrlSecrets;
 
 /** What the command line asks for, carried out. */
 final class ServerCommand {

@@ -17,9 +17,9 @@ import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.runtime.BrokerClock;
-import dev.natsbroker.broker.runtime.FileErrors;
 import dev.natsbroker.broker.runtime.NatsLog;
-import dev.natsbroker.broker.runtime.UrlSecrets;
+import dev.natsbroker.broker.text.GoFileError;
+import dev.natsbroker.broker.text.UrlSecrets;
 import dev.natsbroker.broker.transport.NamelessCertificates;
 import dev.natsbroker.broker.transport.UnixDatagram;
 import java.io.IOException;
@@ -257,7 +257,7 @@ final class ServerProcess {
             PidFile.write(file);
             return true;
         } catch (IOException e) {
-            log().fatal("Could not write pidfile: " + FileErrors.describe("open", file, e));
+            log().fatal("Could not write pidfile: " + GoFileError.describe("open", file, e));
             return false;
         }
     }
@@ -286,7 +286,7 @@ final class ServerProcess {
             file.write();
             portsFile = file;
         } catch (IOException e) {
-            log().error("Error writing ports file (" + folder + "): " + FileErrors.describe("open", folder, e));
+            log().error("Error writing ports file (" + folder + "): " + GoFileError.describe("open", folder, e));
         }
     }
 

@@ -1,8 +1,8 @@
 package dev.natsbroker.app.process;
 
 import dev.natsbroker.broker.config.ProcessOptions;
-import dev.natsbroker.broker.runtime.FileErrors;
 import dev.natsbroker.broker.runtime.WritableFile;
+import dev.natsbroker.broker.text.GoFileError;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -21,7 +21,7 @@ public final class ProcessFiles {
             try {
                 WritableFile.require(pidFile);
             } catch (IOException e) {
-                throw new IOException("Could not write pidfile: " + FileErrors.describe("open", pidFile, e), e);
+                throw new IOException("Could not write pidfile: " + GoFileError.describe("open", pidFile, e), e);
             }
         }
     }

@@ -2,6 +2,8 @@ package dev.natsbroker.broker.config;
 
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.config.value.ConfigScalars;
+import dev.natsbroker.broker.config.value.Problems;
 import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

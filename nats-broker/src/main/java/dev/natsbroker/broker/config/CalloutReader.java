@@ -2,6 +2,7 @@ package dev.natsbroker.broker.config;
 
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.config.value.NkeyText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,13 +1,15 @@
 package dev.natsbroker.broker.config;
 
-import static dev.natsbroker.broker.config.FlagDefinition.CLUSTER;
-import static dev.natsbroker.broker.config.FlagDefinition.CLUSTER_ADVERTISE;
-import static dev.natsbroker.broker.config.FlagDefinition.CLUSTER_NAME;
-import static dev.natsbroker.broker.config.FlagDefinition.CONNECT_RETRIES;
-import static dev.natsbroker.broker.config.FlagDefinition.NO_ADVERTISE;
-import static dev.natsbroker.broker.config.FlagDefinition.ROUTES;
+import static dev.natsbroker.broker.config.flags.FlagDefinition.CLUSTER;
+import static dev.natsbroker.broker.config.flags.FlagDefinition.CLUSTER_ADVERTISE;
+import static dev.natsbroker.broker.config.flags.FlagDefinition.CLUSTER_NAME;
+import static dev.natsbroker.broker.config.flags.FlagDefinition.CONNECT_RETRIES;
+import static dev.natsbroker.broker.config.flags.FlagDefinition.NO_ADVERTISE;
+import static dev.natsbroker.broker.config.flags.FlagDefinition.ROUTES;
 
 import dev.natsbroker.broker.config.conf.ConfigException;
+import dev.natsbroker.broker.config.flags.Flags;
+import dev.natsbroker.broker.config.value.Keys;
 import java.util.Arrays;
 
 /** The flags about the cluster: they win over the {@code cluster} block. */

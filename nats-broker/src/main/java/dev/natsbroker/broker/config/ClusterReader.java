@@ -1,8 +1,11 @@
 package dev.natsbroker.broker.config;
 
-import dev.natsbroker.broker.config.ConfigScalars.HostPort;
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.config.value.ConfigScalars;
+import dev.natsbroker.broker.config.value.ConfigScalars.HostPort;
+import dev.natsbroker.broker.config.value.Keys;
+import dev.natsbroker.broker.config.value.Problems;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

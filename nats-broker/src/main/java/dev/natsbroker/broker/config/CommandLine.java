@@ -2,6 +2,8 @@ package dev.natsbroker.broker.config;
 
 import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.config.flags.FlagDefinition;
+import dev.natsbroker.broker.config.flags.Flags;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

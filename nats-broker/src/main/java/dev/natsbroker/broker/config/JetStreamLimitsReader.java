@@ -1,6 +1,9 @@
 package dev.natsbroker.broker.config;
 
 import dev.natsbroker.broker.config.conf.ConfigValue;
+import dev.natsbroker.broker.config.value.ConfigScalars;
+import dev.natsbroker.broker.config.value.Keys;
+import dev.natsbroker.broker.config.value.Problems;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;

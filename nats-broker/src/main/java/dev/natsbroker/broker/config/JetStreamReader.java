@@ -2,6 +2,11 @@ package dev.natsbroker.broker.config;
 
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.config.value.ConfigScalars;
+import dev.natsbroker.broker.config.value.JetStreamSizes;
+import dev.natsbroker.broker.config.value.Keys;
+import dev.natsbroker.broker.config.value.Problems;
+import dev.natsbroker.broker.config.value.UnsupportedParts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

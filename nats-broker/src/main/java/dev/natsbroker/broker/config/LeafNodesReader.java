@@ -1,8 +1,12 @@
 package dev.natsbroker.broker.config;
 
-import dev.natsbroker.broker.config.ConfigScalars.HostPort;
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.config.value.ConfigScalars;
+import dev.natsbroker.broker.config.value.ConfigScalars.HostPort;
+import dev.natsbroker.broker.config.value.NkeyText;
+import dev.natsbroker.broker.config.value.Problems;
+import dev.natsbroker.broker.config.value.UnsupportedParts;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

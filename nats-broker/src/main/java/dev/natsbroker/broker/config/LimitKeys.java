@@ -1,9 +1,12 @@
 package dev.natsbroker.broker.config;
 
-import static dev.natsbroker.broker.config.ConfigScalars.orDefault;
+import static dev.natsbroker.broker.config.value.ConfigScalars.orDefault;
 
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.config.value.ConfigScalars;
+import dev.natsbroker.broker.config.value.Keys;
+import dev.natsbroker.broker.config.value.Problems;
 import java.time.Duration;
 
 /** The top-level keys for limits, intervals and deadlines; zero stands for the default of most of them. */

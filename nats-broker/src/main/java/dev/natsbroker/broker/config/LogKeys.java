@@ -1,5 +1,8 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.value.ConfigScalars;
+import dev.natsbroker.broker.config.value.Keys;
+
 /** The top-level keys for logging. */
 final class LogKeys {
 

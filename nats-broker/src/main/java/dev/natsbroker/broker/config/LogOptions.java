@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.config;
 
-import dev.natsbroker.broker.runtime.UrlSecrets;
+import dev.natsbroker.broker.text.UrlSecrets;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

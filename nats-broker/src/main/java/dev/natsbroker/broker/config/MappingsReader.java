@@ -3,6 +3,8 @@ package dev.natsbroker.broker.config;
 import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.config.value.Problems;
+import dev.natsbroker.broker.config.value.SubjectSyntax;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.config;
 
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.config.value.ConfigScalars;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Locale;

@@ -2,6 +2,8 @@ package dev.natsbroker.broker.config;
 
 import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.config.value.HostAndPortText;
+import dev.natsbroker.broker.config.value.SubjectSyntax;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -2,6 +2,10 @@ package dev.natsbroker.broker.config;
 
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.config.value.ConfigScalars;
+import dev.natsbroker.broker.config.value.Keys;
+import dev.natsbroker.broker.config.value.Problems;
+import dev.natsbroker.broker.config.value.SubjectSyntax;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

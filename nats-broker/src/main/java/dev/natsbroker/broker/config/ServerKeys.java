@@ -1,10 +1,13 @@
 package dev.natsbroker.broker.config;
 
-import static dev.natsbroker.broker.config.ConfigScalars.orDefault;
+import static dev.natsbroker.broker.config.value.ConfigScalars.orDefault;
 
-import dev.natsbroker.broker.config.ConfigScalars.HostPort;
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.config.value.BasePath;
+import dev.natsbroker.broker.config.value.ConfigScalars;
+import dev.natsbroker.broker.config.value.ConfigScalars.HostPort;
+import dev.natsbroker.broker.config.value.Keys;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

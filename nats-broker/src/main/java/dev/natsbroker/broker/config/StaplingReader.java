@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.config;
 
 import dev.natsbroker.broker.config.conf.ConfigValue;
+import dev.natsbroker.broker.config.value.UnsupportedParts;
 import java.util.Map;
 
 /** Reads {@code ocsp}: a truth value, or a map with the {@code mode}. */

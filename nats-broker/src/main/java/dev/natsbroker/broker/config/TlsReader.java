@@ -3,6 +3,8 @@ package dev.natsbroker.broker.config;
 import dev.natsbroker.broker.config.conf.ConfigFiles;
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.config.value.ConfigScalars;
+import dev.natsbroker.broker.config.value.UnsupportedParts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

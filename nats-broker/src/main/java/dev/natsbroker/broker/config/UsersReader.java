@@ -2,6 +2,9 @@ package dev.natsbroker.broker.config;
 
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.config.value.ConfigScalars;
+import dev.natsbroker.broker.config.value.NkeyText;
+import dev.natsbroker.broker.config.value.Problems;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;

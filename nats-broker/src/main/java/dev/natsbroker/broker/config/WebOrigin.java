@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.value.HostAndPortText;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Locale;

@@ -1,8 +1,10 @@
 package dev.natsbroker.broker.config;
 
-import dev.natsbroker.broker.config.ConfigScalars.HostPort;
 import dev.natsbroker.broker.config.WebSocketOptions.LoginCookies;
 import dev.natsbroker.broker.config.conf.ConfigValue;
+import dev.natsbroker.broker.config.value.ConfigScalars;
+import dev.natsbroker.broker.config.value.ConfigScalars.HostPort;
+import dev.natsbroker.broker.config.value.Problems;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Locale;

@@ -14,7 +14,7 @@ public interface DiskFile extends AutoCloseable {
     /**
      * Writes all of {@code source} at {@code position}.
      *
-     * @throws DiskFullException if there is no room; a part may have been written
+     * @throws DiskFullException if there is no space; a part may have been written
      */
     void write(ByteBuffer source, long position) throws IOException;
 

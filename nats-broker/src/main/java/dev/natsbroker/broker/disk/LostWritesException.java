@@ -5,7 +5,7 @@ import java.nio.file.Path;
 
 /**
  * A force has failed: what was written since the last one must be taken for lost, whatever a second try says. Network file systems, and some
- * with quotas, tell of a lack of room only here. That is no {@link DiskFullException}: a write that found no room has not happened, but nobody
+ * with quotas, tell of a lack of space only here. That is no {@link DiskFullException}: a write that found no space has not happened, but nobody
  * knows which of these have. A caller that can write all of it again, into a new file, may go on as on a full disk.
  */
 public final class LostWritesException extends IOException {
@@ -23,16 +23,16 @@ public final class LostWritesException extends IOException {
         String reason = " (" + cause.getMessage() + ")";
         return new LostWritesException(
                 isLackOfRoom
-                        ? "there was no room for all that was written to " + path + reason
-                                + ", which the file system tells only now: make room or raise the quota, then restart the server"
+                        ? "there was no space for all that was written to " + path + reason
+                                + ", which the file system tells only now: free space or raise the quota, then restart the server"
                         : path + " could not be synced" + reason
-                                + ": check the device, and if it is a network file system its connection, room and quota, then"
+                                + ": check the device, and if it is a network file system its connection, space and quota, then"
                                 + " restart the server",
                 isLackOfRoom,
                 cause);
     }
 
-    /** Whether there was no room; else the device may be broken. */
+    /** Whether there was no space; else the device may be broken. */
     public boolean isLackOfRoom() {
         return lackOfRoom;
     }

@@ -42,14 +42,14 @@ final class NoRoom {
         }
     }
 
-    /** Whether {@code failure}, of a change at {@code path}, means that there is no room. */
+    /** Whether {@code failure}, of a change at {@code path}, means that there is no space. */
     static boolean isCauseOf(IOException failure, Path path) {
         String text = textOf(failure);
         return tells(text) || !isOrdinary(failure) && refusesMore(path);
     }
 
     /**
-     * The same for a force at {@code path}. Some network file systems say "input/output error" for everything; then the room that is left
+     * The same for a force at {@code path}. Some network file systems say "input/output error" for everything; then the space that is left
      * tells.
      */
     static boolean isCauseOfLoss(IOException failure, Path path) {

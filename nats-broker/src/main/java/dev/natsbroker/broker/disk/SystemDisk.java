@@ -95,9 +95,9 @@ final class SystemDisk implements Disk {
         }
     }
 
-    /** A name needs room, too. */
+    /** A name needs space, too. */
     private static IOException tellingRoom(String what, Path path, IOException e) {
-        return NoRoom.isCauseOf(e, path) ? new DiskFullException("No room to " + what + " " + path, e) : e;
+        return NoRoom.isCauseOf(e, path) ? new DiskFullException("No space to " + what + " " + path, e) : e;
     }
 
     @Override

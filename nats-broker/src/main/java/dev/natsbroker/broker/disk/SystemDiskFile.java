@@ -37,7 +37,7 @@ final class SystemDiskFile implements DiskFile {
             }
         } catch (IOException e) {
             throw NoRoom.isCauseOf(e, path)
-                    ? new DiskFullException("No room to write " + source.remaining() + " bytes to " + path, e)
+                    ? new DiskFullException("No space to write " + source.remaining() + " bytes to " + path, e)
                     : e;
         }
     }

@@ -1,4 +1,4 @@
-/** The file layer: a port that real files and the simulated disk of the tests stand behind. */
+/** The file layer: a port that real files and the simulated disk of the tests implement. */
 @NullMarked
 package dev.natsbroker.broker.disk;
 

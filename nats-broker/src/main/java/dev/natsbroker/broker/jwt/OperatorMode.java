@@ -5,8 +5,8 @@ import dev.natsbroker.broker.config.AccountOptions;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.OperatorOptions;
 import dev.natsbroker.broker.disk.Disk;
-import dev.natsbroker.broker.runtime.FileErrors;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.text.GoFileError;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -111,7 +111,7 @@ public record OperatorMode(
             } catch (IOException e) {
                 throw new IllegalArgumentException(
                         "the folder of the resolver cannot be read: "
-                                + FileErrors.describe("open", given.resolver().directory(), e),
+                                + GoFileError.describe("open", given.resolver().directory(), e),
                         e);
             }
         }

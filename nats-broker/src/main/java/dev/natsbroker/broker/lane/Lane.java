@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * connections send it needs no hop between threads at all.
  */
 public abstract class Lane implements Executor, AutoCloseable {
-    /** So that answers do not wait long behind a mailbox that never gets empty. */
+    /** So that answers do not wait long for a mailbox that never gets empty. */
     private static final int BATCH_TASKS_MAX = 64;
 
     /** Ends a batch where it stands in the mailbox. */

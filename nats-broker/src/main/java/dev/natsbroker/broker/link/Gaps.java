@@ -2,7 +2,6 @@ package dev.natsbroker.broker.link;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.unix.IovArray;
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,5 +1,13 @@
 package dev.natsbroker.broker.runtime;
 
+import dev.natsbroker.broker.log.LogDestination;
+import dev.natsbroker.broker.log.LogFile;
+import dev.natsbroker.broker.log.LogLine;
+import dev.natsbroker.broker.log.LogStream;
+import dev.natsbroker.broker.log.Syslog;
+import dev.natsbroker.broker.log.SyslogAddress;
+import dev.natsbroker.broker.text.GoFileError;
+import dev.natsbroker.broker.text.UrlSecrets;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -137,7 +145,7 @@ public final class NatsLog implements ServerLog, AutoCloseable {
     }
 
     private static IOException cannotOpen(Path file, IOException cause) {
-        return new IOException("error opening file: " + FileErrors.describe("open", file, cause), cause);
+        return new IOException("error opening file: " + GoFileError.describe("open", file, cause), cause);
     }
 
     private static SyslogConnection noDatagrams(Path socket) throws IOException {
@@ -158,24 +166,24 @@ public final class NatsLog implements ServerLog, AutoCloseable {
         Path file = wanted.file();
         if (file != null) {
             try {
-                return new LogFile(file, wanted.sizeLimitBytes(), wanted.filesMax(), line(wanted, false), clock);
+                return new LogFile(file, wanted.sizeLimitBytes(), wanted.filesMax(), line(wanted, false), clock::now);
             } catch (IOException e) {
                 throw cannotOpen(file, e);
             }
         }
         String remote = wanted.remoteSyslog();
         if (remote != null) {
-            return Syslog.remote(remote, clock);
+            return Syslog.remote(remote, clock::now, clock::nanoTime);
         }
         if (wanted.syslog()) {
-            return Syslog.local(datagrams, clock);
+            return Syslog.local(datagrams::open, clock::now, clock::nanoTime);
         }
         return new LogStream(standardError, line(wanted, colored));
     }
 
     private LogLine line(Settings wanted, boolean withColors) {
         ZoneId zone = wanted.utc() ? ZoneOffset.UTC : ZoneId.systemDefault();
-        return new LogLine(clock, ProcessHandle.current().pid(), wanted.time() ? zone : null, withColors);
+        return new LogLine(clock::now, ProcessHandle.current().pid(), wanted.time() ? zone : null, withColors);
     }
 
     @Override
@@ -195,7 +203,7 @@ public final class NatsLog implements ServerLog, AutoCloseable {
         lock.lock();
         try {
             if (!closed) {
-                destination.write(level, UrlSecrets.hide(text));
+                destination.write(level.severity(), UrlSecrets.hide(text));
             }
         } catch (IOException | RuntimeException e) {
             reportOnce(e);
@@ -211,7 +219,8 @@ public final class NatsLog implements ServerLog, AutoCloseable {
         failureReported = true;
         try {
             LogLine line = line(settings, false);
-            line.format(Level.ERROR, "Unable to write the log (" + failure.getMessage() + "), lines are lost");
+            line.format(
+                    Level.ERROR.severity(), "Unable to write the log (" + failure.getMessage() + "), lines are lost");
             standardError.write(line.bytes(), 0, line.length());
         } catch (IOException nowhereLeft) {
             failure.addSuppressed(nowhereLeft);

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.runtime;
 
+import dev.natsbroker.broker.log.Severity;
+
 /**
  * Where the broker's operational log goes. The texts are those that operators' tools know from nats-server; the form of a
  * line is the implementation's choice. Implementations are thread-safe and never throw.
@@ -8,27 +10,31 @@ public interface ServerLog {
     /** The level of a line, with the label that nats-server prints for it. */
     enum Level {
         /** Normal operation. */
-        INFO("INF"),
+        INFO(Severity.INFO),
         /** Something an operator should look at. */
-        WARN("WRN"),
+        WARN(Severity.WARN),
         /** Something failed; the server goes on. */
-        ERROR("ERR"),
+        ERROR(Severity.ERROR),
         /** The server cannot go on. */
-        FATAL("FTL"),
+        FATAL(Severity.FATAL),
         /** Connections and decisions, with {@code -D}. */
-        DEBUG("DBG"),
+        DEBUG(Severity.DEBUG),
         /** The protocol itself, with {@code -V}. */
-        TRACE("TRC");
+        TRACE(Severity.TRACE);
 
-        private final String label;
+        private final Severity severity;
 
-        Level(String label) {
-            this.label = label;
+        Level(Severity severity) {
+            this.severity = severity;
         }
 
         /** The three letters in a log line. */
         public String label() {
-            return label;
+            return severity.label();
+        }
+
+        Severity severity() {
+            return severity;
         }
     }
 

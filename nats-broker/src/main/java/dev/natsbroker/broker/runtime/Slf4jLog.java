@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.runtime;
 
+import dev.natsbroker.broker.text.UrlSecrets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,12 +1,13 @@
 package dev.natsbroker.broker.runtime;
 
-import java.io.Closeable;
+import dev.natsbroker.broker.log.SyslogSocket;
 import java.io.IOException;
 import java.nio.file.Path;
 
 /** An open way to a syslog server. Used under the log's lock. */
-public interface SyslogConnection extends Closeable {
+public interface SyslogConnection extends SyslogSocket {
     /** Sends one message as a whole. */
+    @Override
     void send(byte[] message) throws IOException;
 
     /** Opens datagram sockets of this machine. The JDK has none, so they come from outside of this package. */

@@ -1,4 +1,4 @@
-/** Clock, timers, log and counters: what every part needs from the process it runs in. */
+/** Clock, timers and the port of the log: what every part needs from the process it runs in. */
 @NullMarked
 package dev.natsbroker.broker.runtime;
 

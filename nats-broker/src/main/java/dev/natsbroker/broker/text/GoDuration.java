@@ -1,8 +1,9 @@
 package dev.natsbroker.broker.text;
 
-import java.math.BigInteger;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.time.Duration;
-import java.util.Map;
+import java.util.Arrays;
 
 /** Durations as Go writes and reads them, e.g. {@code 1m30s}, {@code 700ms} or {@code -1.5h}. */
 public final class GoDuration {
@@ -15,15 +16,19 @@ public final class GoDuration {
     private static final long MINUTE = 60 * SECOND;
     private static final long HOUR = 60 * MINUTE;
 
-    private static final Map<String, Long> NANOS_BY_UNIT =
-            Map.of("ns", 1L, "us", MICRO, "µs", MICRO, "μs", MICRO, "ms", MILLI, "s", SECOND, "m", MINUTE, "h", HOUR);
-    private static final BigInteger MAX_NANOS = BigInteger.valueOf(Long.MAX_VALUE);
+    /** The units as UTF-8; microseconds have three names. */
+    private static final byte[][] UNITS = utf8("s", "m", "h", "ms", "us", "µs", "μs", "ns");
 
-    private final String text;
-    private int at;
+    private static final long[] UNIT_NANOS = {SECOND, MINUTE, HOUR, MILLI, MICRO, MICRO, MICRO, 1};
 
-    private GoDuration(String text) {
-        this.text = text;
+    private GoDuration() {}
+
+    private static byte[][] utf8(String... texts) {
+        byte[][] bytes = new byte[texts.length][];
+        for (int i = 0; i < texts.length; i++) {
+            bytes[i] = texts[i].getBytes(UTF_8);
+        }
+        return bytes;
     }
 
     /**
@@ -32,7 +37,8 @@ public final class GoDuration {
      * @throws IllegalArgumentException with Go's text if it is none
      */
     public static Duration parse(String text) {
-        return new GoDuration(text).parse();
+        byte[] bytes = text.getBytes(UTF_8);
+        return Duration.ofNanos(parseNanos(bytes, 0, bytes.length));
     }
 
     /** E.g. {@code 10s}, {@code 1m30s}, {@code 2h0m0s}, {@code 1.5ms}. */
@@ -75,76 +81,98 @@ public final class GoDuration {
         return whole + "." + digits;
     }
 
-    private Duration parse() {
-        if (text.length() > LENGTH_MAX) {
-            throw invalid();
+    /** The same as {@link #parse} for UTF-8 from {@code from} to {@code to}, in nanoseconds. Allocates nothing for a valid one. */
+    public static long parseNanos(byte[] text, int from, int to) {
+        boolean isNegative = from < to && text[from] == '-';
+        int at = isNegative || (from < to && text[from] == '+') ? from + 1 : from;
+        if (at + 1 == to && text[at] == '0') {
+            return 0;
         }
-        boolean negative = text.startsWith("-");
-        if (negative || text.startsWith("+")) {
-            at++;
+        if (at == to || to - from > LENGTH_MAX) {
+            throw refusal("invalid", text, from, to);
         }
-        if (text.substring(at).equals("0")) {
-            return Duration.ZERO;
-        }
-        if (at == text.length()) {
-            throw invalid();
-        }
-        BigInteger nanos = BigInteger.ZERO;
-        while (at < text.length()) {
-            nanos = nanos.add(part());
-        }
-        BigInteger limit = negative ? MAX_NANOS.add(BigInteger.ONE) : MAX_NANOS;
-        if (nanos.compareTo(limit) > 0) {
-            throw invalid();
-        }
-        return Duration.ofNanos(negative ? nanos.negate().longValue() : nanos.longValue());
-    }
-
-    private BigInteger part() {
-        int start = at;
-        skipDigits();
-        boolean digits = at > start;
-        if (at < text.length() && text.charAt(at) == '.') {
-            at++;
-            int fraction = at;
-            skipDigits();
-            digits |= at > fraction;
-        }
-        if (!digits) {
-            throw invalid();
-        }
-        String number = text.substring(start, at);
-        int unitStart = at;
-        while (at < text.length() && text.charAt(at) != '.' && !isDigit(text.charAt(at))) {
-            at++;
-        }
-        String unit = text.substring(unitStart, at);
-        if (unit.isEmpty()) {
-            throw new IllegalArgumentException("time: missing unit in duration " + GoQuote.quote(text));
-        }
-        Long nanos = NANOS_BY_UNIT.get(unit);
-        if (nanos == null) {
-            throw new IllegalArgumentException(
-                    "time: unknown unit " + GoQuote.quote(unit) + " in duration " + GoQuote.quote(text));
-        }
-        // Not by BigDecimal, whose initialisation costs a start 10 ms.
-        int decimals = number.contains(".") ? number.length() - 1 - number.indexOf('.') : 0;
-        return new BigInteger(number.replace(".", ""))
-                .multiply(BigInteger.valueOf(nanos))
-                .divide(BigInteger.TEN.pow(decimals));
-    }
-
-    private void skipDigits() {
-        while (at < text.length() && isDigit(text.charAt(at))) {
-            at++;
+        try {
+            long negated = negatedSum(text, from, at, to); // negative numbers reach one further
+            return isNegative ? negated : Math.negateExact(negated);
+        } catch (ArithmeticException tooLong) {
+            throw refusal("invalid", text, from, to);
         }
     }
 
-    private static boolean isDigit(char c) {
-        return c >= '0' && c <= '9';
+    private static long negatedSum(byte[] text, int from, int first, int to) {
+        long sum = 0;
+        for (int at = first; at < to; ) {
+            int point = digitsEnd(text, at, to);
+            int fraction = point < to && text[point] == '.' ? point + 1 : point;
+            int unit = digitsEnd(text, fraction, to);
+            if (point == at && unit == fraction) {
+                throw refusal("invalid", text, from, to);
+            }
+            int end = unitEnd(text, unit, to);
+            long nanos = unitNanos(text, unit, end);
+            if (nanos == 0) {
+                String problem = unit == end ? "missing unit" : "unknown unit " + quote(text, unit, end);
+                throw refusal(problem + " in", text, from, to);
+            }
+            sum = Math.addExact(sum, Math.multiplyExact(negatedNumber(text, at, point), nanos));
+            sum = Math.subtractExact(sum, fractionOf(nanos, text, fraction, unit));
+            at = end;
+        }
+        return sum;
     }
 
-    private IllegalArgumentException invalid() {
-        return new IllegalArgumentException("time: invalid duration " + GoQuote.quote(text));
+    private static long negatedNumber(byte[] text, int from, int to) {
+        long negated = 0;
+        for (int i = from; i < to; i++) {
+            negated = Math.subtractExact(Math.multiplyExact(negated, 10), text[i] - '0');
+        }
+        return negated;
+    }
+
+    /** The part of {@code nanos} that the digits after a point stand for, rounded down. */
+    private static long fractionOf(long nanos, byte[] text, int from, int to) {
+        long part = 0;
+        for (int i = to - 1; i >= from; i--) {
+            part = (part + (text[i] - '0') * nanos) / 10;
+        }
+        return part;
+    }
+
+    /** 0 if it is no unit. */
+    private static long unitNanos(byte[] text, int from, int to) {
+        for (int i = 0; i < UNITS.length; i++) {
+            if (Arrays.equals(UNITS[i], 0, UNITS[i].length, text, from, to)) {
+                return UNIT_NANOS[i];
+            }
+        }
+        return 0;
+    }
+
+    private static int digitsEnd(byte[] text, int from, int to) {
+        int at = from;
+        while (at < to && isDigit(text[at])) {
+            at++;
+        }
+        return at;
+    }
+
+    private static int unitEnd(byte[] text, int from, int to) {
+        int at = from;
+        while (at < to && text[at] != '.' && !isDigit(text[at])) {
+            at++;
+        }
+        return at;
+    }
+
+    private static boolean isDigit(byte b) {
+        return b >= '0' && b <= '9';
+    }
+
+    private static IllegalArgumentException refusal(String problem, byte[] text, int from, int to) {
+        return new IllegalArgumentException("time: " + problem + " duration " + quote(text, from, to));
+    }
+
+    private static String quote(byte[] text, int from, int to) {
+        return GoQuote.quote(new String(text, from, to - from, UTF_8));
     }
 }

@@ -32,11 +32,14 @@ final class PackageTable {
     static {
         row("text");
         row("subject", "text");
-        row("runtime", "text");
+        row("log", "text");
+        row("runtime", "log", "text");
         row("message", "subject");
         row("protocol", "message", "subject");
         row("config.conf", "runtime", "text");
-        row("config", "config.conf", "subject", "runtime");
+        row("config.flags", "config.conf", "text");
+        row("config.value", "config.conf", "subject", "runtime", "text");
+        row("config", "config.conf", "config.flags", "config.value", "subject", "runtime", "text");
         row("auth", "config", "message", "subject", "runtime");
         row("account", "auth", "config", "message", "subject", "runtime");
         row("events", "json", "message", "runtime");
@@ -63,7 +66,7 @@ final class PackageTable {
         clusterRow("cluster.leaf", "cluster");
         clusterRow("cluster.gateway", "cluster");
         row("json", "text");
-        row("jwt", "auth", "config", "disk", "json", "message", "subject", "runtime");
+        row("jwt", "auth", "config", "disk", "json", "message", "subject", "runtime", "text");
         row("disk");
         row("replication", "runtime");
         row(

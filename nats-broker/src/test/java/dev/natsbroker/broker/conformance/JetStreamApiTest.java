@@ -66,7 +66,6 @@ class JetStreamApiTest extends JetStreamConformance {
         assertThat(list).contains("\"streams\":[]");
     }
 
-    // 5, without the half about clusters
     @Test
     void shouldSayDidCreateAlsoWhenCreatedAgain() {
         // given
@@ -80,7 +79,7 @@ class JetStreamApiTest extends JetStreamConformance {
         assertThat(again).contains("\"did_create\":true");
     }
 
-    // 6: the order is free, so nothing may depend on it
+    // The order is free, so nothing may depend on it
     @Test
     void shouldAnswerPipelinedRequestsInAnyOrderEachOnItsOwnReply() {
         // when

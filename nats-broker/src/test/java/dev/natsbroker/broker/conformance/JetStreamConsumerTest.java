@@ -116,7 +116,6 @@ class JetStreamConsumerTest extends JetStreamConformance {
         assertThat(created.path("num_pending").asInt()).isZero();
     }
 
-    // 69, and the exception of 34
     @Test
     void shouldChangeThePauseByItsOwnRequestOnly() {
         // given
@@ -139,7 +138,6 @@ class JetStreamConsumerTest extends JetStreamConformance {
         assertThat(created.path("paused").asBoolean()).isTrue();
     }
 
-    // 76, without the half about imports
     @Test
     void shouldAcceptAcksWithElevenTokens() {
         // given

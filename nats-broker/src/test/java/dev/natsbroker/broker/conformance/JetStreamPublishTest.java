@@ -63,7 +63,6 @@ class JetStreamPublishTest extends JetStreamConformance {
         assertThat(again).isEqualTo("{\"stream\":\"P15\",\"seq\":2,\"duplicate\": true}");
     }
 
-    // 16, without the half about clusters
     @Test
     void shouldCheckTheExpectedSequenceBeforeTheDuplicate() {
         // given
@@ -151,7 +150,7 @@ class JetStreamPublishTest extends JetStreamConformance {
         assertThat(together).isEqualTo(ok("P19", 1));
     }
 
-    // 20, but that nats-server forgets them at a restart
+    // nats-server forgets them at a restart.
     @Test
     void shouldKnowTheIdsOfPurgedMessagesForTheirWindow(@TempDir Path directory) {
         // given

@@ -430,7 +430,7 @@ public final class SimulatedDisk implements Disk {
                 }
                 usedBytes += bytesOf(file.size()) - before;
                 if (source.hasRemaining()) { // no moment for a kill: whoever writes puts that right first
-                    throw new DiskFullException("No room to write " + path, new IOException("Simulated full disk"));
+                    throw new DiskFullException("No space to write " + path, new IOException("Simulated full disk"));
                 }
                 changed("write " + path);
                 return length;

@@ -3,6 +3,9 @@ package dev.natsbroker.broker.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.natsbroker.broker.log.Severity;
+import dev.natsbroker.broker.log.Syslog;
+import dev.natsbroker.broker.log.SyslogSocket;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -121,7 +124,7 @@ class SyslogTest {
     @Test
     void shouldNotAskALostServerWithEachLine() throws IOException {
         List<Integer> opened = new ArrayList<>();
-        SyslogConnection.DatagramOpener opener = socket -> {
+        SyslogSocket.Opener opener = socket -> {
             opened.add(opened.size());
             if (opened.size() > 1) {
                 throw new IOException("gone");
@@ -129,14 +132,14 @@ class SyslogTest {
             return new Broken();
         };
         Path socket = folder.resolve("log");
-        Syslog syslog = Syslog.local(List.of(socket), opener, clock);
+        Syslog syslog = Syslog.local(List.of(socket), opener, clock::now, clock::nanoTime);
 
         // when
         for (int i = 0; i < 3; i++) {
-            assertThatThrownBy(() -> syslog.write(ServerLog.Level.INFO, "lost")).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> syslog.write(Severity.INFO, "lost")).isInstanceOf(IOException.class);
         }
         clock.advance(Duration.ofSeconds(5));
-        assertThatThrownBy(() -> syslog.write(ServerLog.Level.INFO, "lost")).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> syslog.write(Severity.INFO, "lost")).isInstanceOf(IOException.class);
 
         // then: at the start, after the first failure, and after the pause
         assertThat(opened).hasSize(3);
@@ -152,9 +155,10 @@ class SyslogTest {
                     path -> {
                         throw new IOException("no datagrams");
                     },
-                    clock);
+                    clock::now,
+                    clock::nanoTime);
 
-            syslog.write(ServerLog.Level.ERROR, "text");
+            syslog.write(Severity.ERROR, "text");
 
             try (SocketChannel accepted = server.accept()) {
                 String time = DateTimeFormatter.ofPattern("MMM ppd HH:mm:ss", Locale.ENGLISH)
@@ -173,7 +177,8 @@ class SyslogTest {
                         path -> {
                             throw new IOException("no datagrams");
                         },
-                        clock))
+                        clock::now,
+                        clock::nanoTime))
                 .hasMessageStartingWith("error connecting to syslog: no system log listens at");
     }
 

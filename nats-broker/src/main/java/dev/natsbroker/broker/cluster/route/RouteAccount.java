@@ -34,7 +34,7 @@ final class RouteAccount implements LinkedSink, Announcer.Writer {
     private final OutboundLink link;
     private final Account account;
     private final byte[] name;
-    /** The name with a blank behind it, as lines have it; empty on a route of this account alone. */
+    /** The name with a blank after it, as lines have it; empty on a route of this account alone. */
     private final byte[] field;
 
     private final PeerMessages messages;

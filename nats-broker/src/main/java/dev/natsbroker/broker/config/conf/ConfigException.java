@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.config.conf;
 
-import dev.natsbroker.broker.runtime.UrlSecrets;
+import dev.natsbroker.broker.text.UrlSecrets;
 import java.util.List;
 
 /**

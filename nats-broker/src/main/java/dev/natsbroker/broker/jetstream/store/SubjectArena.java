@@ -108,7 +108,7 @@ final class SubjectArena {
         }
     }
 
-    /** The tail, or a new one, with room for {@code size} bytes. */
+    /** The tail, or a new one, with space for {@code size} bytes. */
     private int tailWith(int size) {
         int needed = used[tail] + size;
         if (needed > CHUNK) {

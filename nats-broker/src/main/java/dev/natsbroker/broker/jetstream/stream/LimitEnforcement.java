@@ -13,7 +13,7 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Makes room after a stored message, and when limits are lowered. Many messages go in steps; the stream takes others meanwhile, and
+ * Removes old messages after a stored message, and when limits are lowered. Many messages go in steps; the stream takes others meanwhile, and
  * has more than it may for some milliseconds. Owned by the lane.
  */
 final class LimitEnforcement {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * What monitoring counts of a stream.
  *
  * @param consumers those that clients see
- * @param full whether the device has no room for more
+ * @param full whether the device has no space for more
  * @param failed whether a write has failed, so that the stream takes nothing more
  * @param damage what could not be read, or null
  */

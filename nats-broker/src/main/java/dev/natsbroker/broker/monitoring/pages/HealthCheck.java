@@ -105,7 +105,7 @@ public final class HealthCheck {
         problems.addAll(JetStreamProblems.failedWrites(engine));
         Collection<LaneFigures> lanes = inquiry.lanes(engine).values();
         if (!serverOnly) {
-            problems.addAll(JetStreamProblems.fullDisk(lanes)); // no restart gives it room
+            problems.addAll(JetStreamProblems.fullDisk(lanes)); // no restart gives it space
             List<JetStreamProblem> unreadable = JetStreamProblems.unreadable(engine, asset::includes);
             Healthz.Problem missing = unreadable.isEmpty() ? missing(engine, asset) : null;
             if (missing != null) {

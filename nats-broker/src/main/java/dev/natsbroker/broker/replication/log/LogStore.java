@@ -146,7 +146,7 @@ public final class LogStore implements AutoCloseable {
     public void restartAfter(Base base) throws IOException {
         changeBothEnds(() -> {
             if (outline().last().index() >= base.index()) {
-                truncate(base.index()); // or a crash could leave them behind the new base
+                truncate(base.index()); // or a crash could leave them after the new base
             }
             write(note.with(base));
             outline.set(Outline.of(base));

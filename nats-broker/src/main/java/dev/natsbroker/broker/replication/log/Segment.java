@@ -98,7 +98,7 @@ final class Segment {
         return head.putInt(0, (int) crc.getValue() ^ salt).flip();
     }
 
-    /** The entry {@code index} at the position of {@code bytes}, which moves behind it; null if anything else is there. */
+    /** The entry {@code index} at the position of {@code bytes}, which moves past it; null if anything else is there. */
     @Nullable
     Entry parse(ByteBuffer bytes, long index) {
         if (bytes.remaining() < HEAD_BYTES) {

@@ -142,12 +142,12 @@ class FailedJournalTest {
 
         String answer = ask("s", "3");
 
-        assertThat(answer).contains(STORE_FAILED, "Disk quota exceeded", "make room or raise the quota, then restart");
+        assertThat(answer).contains(STORE_FAILED, "Disk quota exceeded", "free space or raise the quota, then restart");
         assertThat(server.log)
                 .filteredOn(line -> line.contains("failed"))
                 .singleElement()
                 .asString()
-                .contains("Disk quota exceeded", "make room or raise the quota, then restart");
+                .contains("Disk quota exceeded", "free space or raise the quota, then restart");
         server = life(disk.image(true));
         server.start();
         assertThat(ask("$JS.API.STREAM.INFO.S", "")).contains("\"messages\":2,");

@@ -46,7 +46,7 @@ record FileFrame(byte kind, long asset, byte[] bytes) {
     private static final int LENGTH_AT = 16;
     private static final String TEMPORARY = ".tmp";
 
-    /** A frame with room for a body of {@code bodyLength} bytes, to be filled and then {@linkplain #seal sealed}. */
+    /** A frame with space for a body of {@code bodyLength} bytes, to be filled and then {@linkplain #seal sealed}. */
     static byte[] allocate(byte kind, long asset, int bodyLength) {
         byte[] bytes = new byte[BODY + bodyLength + TRAILER];
         Bytes.putInt(bytes, 0, MAGIC);
@@ -122,12 +122,12 @@ record FileFrame(byte kind, long asset, byte[] bytes) {
             file.write(ByteBuffer.wrap(bytes), 0);
             file.force();
         } catch (DiskFullException e) {
-            disk.delete(temporary); // what little there was room for is needed
+            disk.delete(temporary); // what little there was space for is needed
             throw e;
         } catch (LostWritesException e) {
             disk.delete(temporary);
             // Nobody needs this file: the next try writes all of it into a new one.
-            throw e.isLackOfRoom() ? new DiskFullException("No room to write " + path, e) : e;
+            throw e.isLackOfRoom() ? new DiskFullException("No space to write " + path, e) : e;
         }
     }
 

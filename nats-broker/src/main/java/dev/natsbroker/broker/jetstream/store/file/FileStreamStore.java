@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each change goes into the journal first and is durable when the journal is; the files follow without a sync and are forced by the
  * journal's checkpoints. Opened after a crash, the store stands at its last checkpoint and takes the rest from {@link #replay}.
  *
- * <p>Errors: {@link dev.natsbroker.broker.jetstream.store.StoreFullException} if an append has no room (nothing was logged then);
+ * <p>Errors: {@link dev.natsbroker.broker.jetstream.store.StoreFullException} if an append has no space (nothing was logged then);
  * {@link StoreFailedException} from every change after a write or a sync has failed for another reason; damaged records are left out
  * and reported by {@link #damage}. The format: docs/store-format.md.
  */

@@ -5,7 +5,7 @@ import dev.natsbroker.broker.jetstream.store.Purge;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
 
 /**
- * Changes of a stream's messages: each is made ready, then logged, then applied. What was logged and could not be applied (for want of
+ * Changes of a stream's messages: each is made ready, then logged, then applied. What was logged and could not be applied (for lack of
  * memory, say) fails the store: the next start applies it from the journal, and until then nothing may follow it. Owned by the stream's lane.
  */
 final class LoggedChanges {
@@ -79,7 +79,7 @@ final class LoggedChanges {
 
     private void requireRoomInLog() {
         if (core.context.log().isFull()) {
-            throw new StoreFullException("No room for the journal of " + core.files.directory(), null);
+            throw new StoreFullException("No space for the journal of " + core.files.directory(), null);
         }
     }
 

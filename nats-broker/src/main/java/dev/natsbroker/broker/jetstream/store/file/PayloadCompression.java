@@ -25,7 +25,7 @@ final class PayloadCompression {
         enabled = compress;
     }
 
-    /** Writes the compressed payload to {@code at} and returns its length; -1 if it stays as it is. There is room for the raw one. */
+    /** Writes the compressed payload to {@code at} and returns its length; -1 if it stays as it is. There is space for the raw one. */
     int compress(NewMessage message, byte[] target, int at) {
         if (!enabled || message.payloadLength < PAYLOAD_MIN) {
             return -1;

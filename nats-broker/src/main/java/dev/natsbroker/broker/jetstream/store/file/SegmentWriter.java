@@ -101,7 +101,7 @@ final class SegmentWriter {
      * Makes the tail ready for a record.
      *
      * @return where in the tail's buffer it goes
-     * @throws StoreFullException if there is no room on the device
+     * @throws StoreFullException if there is no space on the device
      */
     int prepare(long sequence, long lengthMax) {
         if (shared != null) {
@@ -123,7 +123,7 @@ final class SegmentWriter {
     }
 
     /**
-     * Writes a large record that already follows the tail, before it is logged: once it is, a full disk must have room for what waits in
+     * Writes a large record that already follows the tail, before it is logged: once it is, a full disk must have space for what waits in
      * memory. Nothing has changed if there is none.
      *
      * @return whether it is so large; {@link #wroteAhead} is to follow when it was appended
@@ -147,7 +147,7 @@ final class SegmentWriter {
         return true;
     }
 
-    /** What little there was room for is needed. */
+    /** What little there was space for is needed. */
     private void cutOff(Segment newest) {
         try {
             core.segments.file(newest).truncate(newest.written);
@@ -165,7 +165,7 @@ final class SegmentWriter {
         }
     }
 
-    /** Throws if a small record could not be appended now; what is prepared here needs no room on the device afterwards. */
+    /** Throws if a small record could not be appended now; what is prepared here needs no space on the device afterwards. */
     void ensureRoom(long sequence) {
         prepare(sequence, RecordCodec.HEADER);
     }
@@ -198,7 +198,7 @@ final class SegmentWriter {
         core.segments.add(segment);
     }
 
-    /** Forgets what was gathered, deletions as well: on a full disk no room is spent on messages that are all gone. */
+    /** Forgets what was gathered, deletions as well: on a full disk no space is spent on messages that are all gone. */
     void dropTail() {
         Segment newest = core.segments.newest();
         if (newest != null) {
@@ -255,10 +255,10 @@ final class SegmentWriter {
     }
 
     private StoreFullException noRoom(DiskFullException cause) {
-        return new StoreFullException("No room for stream data in " + core.files.directory(), cause);
+        return new StoreFullException("No space for stream data in " + core.files.directory(), cause);
     }
 
-    /** Writes the tail unless there is no room, or the store has failed or does so now. */
+    /** Writes the tail unless there is no space, or the store has failed or does so now. */
     void flushIfPossible() {
         try {
             flush();
@@ -303,7 +303,7 @@ final class SegmentWriter {
         tail.appended(kept);
     }
 
-    /** Writes the tail up to {@code end}; its buffer is another one then, with room for {@code kept} bytes. */
+    /** Writes the tail up to {@code end}; its buffer is another one then, with space for {@code kept} bytes. */
     private void writeUpTo(Segment newest, int end, int kept) throws DiskFullException {
         try {
             write(newest, end, core.reader.replacement(kept)); // first of all: there may be no memory for it

@@ -17,7 +17,7 @@ final class StreamReplay {
         void take(byte[] meta, long position);
     }
 
-    /** A file of the journal has room for fewer messages. */
+    /** A file of the journal has space for fewer messages. */
     private static final int MISSING_MAX = 1 << 21;
 
     private final StreamCore core;

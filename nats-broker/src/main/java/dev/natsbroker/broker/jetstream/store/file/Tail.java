@@ -64,7 +64,7 @@ final class Tail {
         length += recordLength;
     }
 
-    /** Makes room for {@code more} bytes after the present ones. */
+    /** Makes space for {@code more} bytes after the present ones. */
     void ensure(long more) {
         long needed = length + more;
         if (needed <= buffer.length) {

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.store.file;
 import java.util.ArrayDeque;
 
 /**
- * What the streams of a lane hold in memory and not in their files yet. It is bounded, so that there is room for all of it when the disk is
+ * What the streams of a lane hold in memory and not in their files yet. It is bounded, so that there is space for all of it when the disk is
  * full and the store's reserve was given up: the streams that began to gather first write theirs first. Owned by the lane.
  */
 public final class UnwrittenTails {
@@ -30,7 +30,7 @@ public final class UnwrittenTails {
     void bound() {
         for (int turns = gathering.size();
                 bytes > bytesMax && turns > 0;
-                turns--) { // who finds no room goes on waiting
+                turns--) { // who finds no space goes on waiting
             gathering.remove().writeShared();
         }
     }

@@ -108,7 +108,7 @@ final class IndexPage {
         return count;
     }
 
-    /** Gives back room if few messages are left; nothing may be appended any more. */
+    /** Gives back space if few messages are left; nothing may be appended any more. */
     void tidy() {
         if (offsets == null ? live > SPARSE : live > subjects.length >> 1) {
             return;

@@ -135,7 +135,7 @@ final class BatchCommit {
         return true;
     }
 
-    /** Stores a message of a batch that was checked. Returns its sequence, 0 if there is no room on the device. */
+    /** Stores a message of a batch that was checked. Returns its sequence, 0 if there is no space on the device. */
     static long store(StreamContext stream, CounterTotals counters, IncomingMessage message) {
         takeOptions(stream, message);
         count(stream, counters, message);

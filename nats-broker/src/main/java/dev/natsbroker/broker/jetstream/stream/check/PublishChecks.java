@@ -216,7 +216,7 @@ public final class PublishChecks {
         return config.allowRollup() && !config.denyPurge();
     }
 
-    /** The checks of room. */
+    /** The checks of limits. */
     private Verdict room(IncomingMessage incoming, StreamConfig config, long size) {
         NewMessage message = incoming.message();
         StreamHost.Refusal noRoom = stream.usage().roomFor(size);

@@ -58,7 +58,7 @@ public interface StreamHost {
     void addUsage(boolean memory, long bytes);
 
     /**
-     * Why the account or the server has no room for {@code bytes} more, as an error of the catalogue, or null if there is room.
+     * Why the account or the server has no space for {@code bytes} more, as an error of the catalogue, or null if there is space.
      */
     @Nullable
     Refusal roomFor(boolean memory, long bytes);
@@ -88,7 +88,7 @@ public interface StreamHost {
         return null;
     }
 
-    /** Reasons to refuse a message for lack of room. */
+    /** Reasons to refuse a message for lack of space. */
     enum Refusal {
         /** The account's limit is reached: error 10002. */
         ACCOUNT,

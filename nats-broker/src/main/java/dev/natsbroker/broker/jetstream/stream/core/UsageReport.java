@@ -20,7 +20,7 @@ public final class UsageReport {
         this.memory = stream.config().storage() == StorageType.MEMORY;
     }
 
-    /** Why there is no room for {@code bytes} more, or null if there is. */
+    /** Why there is no space for {@code bytes} more, or null if there is. */
     public StreamHost.@Nullable Refusal roomFor(long bytes) {
         return stream.host().roomFor(memory, stream.store().bytes() - reported + bytes);
     }

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.jetstream.stream.message;
 
+import dev.natsbroker.broker.text.GoDuration;
+
 /** The value of {@code Nats-TTL} (ADR-43): whole seconds, a Go duration of at least a second, or {@code never}. */
 public final class MessageTtl {
     /** Never expires, not even by the stream's max age. */
@@ -28,8 +30,12 @@ public final class MessageTtl {
         if (isNever(value, offset, length)) {
             return NEVER;
         }
-        double nanos = durationNanos(value, offset, length);
-        return nanos >= SECOND_NANOS && nanos < Long.MAX_VALUE ? (long) nanos / SECOND_NANOS : INVALID;
+        try {
+            long nanos = GoDuration.parseNanos(value, offset, offset + length);
+            return nanos >= SECOND_NANOS ? nanos / SECOND_NANOS : INVALID;
+        } catch (IllegalArgumentException noDuration) {
+            return INVALID;
+        }
     }
 
     private static boolean isNumber(byte[] value, int offset, int length) {
@@ -64,60 +70,6 @@ public final class MessageTtl {
             }
         }
         return true;
-    }
-
-    /** Nanoseconds of a Go duration like {@code 1h30m} or {@code 1.5s}; NaN for what is none. */
-    public static double durationNanos(byte[] value, int offset, int length) {
-        int end = offset + length;
-        int at = offset;
-        if (at < end && value[at] == '+') {
-            at++;
-        }
-        double nanos = at == end ? Double.NaN : 0;
-        while (at < end) {
-            int number = at;
-            while (at < end && (value[at] == '.' || value[at] >= '0' && value[at] <= '9')) {
-                at++;
-            }
-            int unit = at;
-            while (at < end && value[at] != '.' && (value[at] < '0' || value[at] > '9')) {
-                at++;
-            }
-            nanos += amount(value, number, unit) * unitNanos(value, unit, at - unit);
-        }
-        return nanos;
-    }
-
-    private static double amount(byte[] value, int from, int to) {
-        double amount = 0;
-        double scale = 0;
-        int digits = 0;
-        for (int i = from; i < to; i++) {
-            if (value[i] == '.') {
-                if (scale != 0) {
-                    return Double.NaN;
-                }
-                scale = 1;
-            } else {
-                amount = amount * 10 + value[i] - '0';
-                scale *= 10;
-                digits++;
-            }
-        }
-        return digits == 0 ? Double.NaN : scale == 0 ? amount : amount / scale;
-    }
-
-    private static double unitNanos(byte[] value, int offset, int length) {
-        String unit = new String(value, offset, length, java.nio.charset.StandardCharsets.UTF_8);
-        return switch (unit) {
-            case "ns" -> 1;
-            case "us", "µs", "μs" -> 1e3;
-            case "ms" -> 1e6;
-            case "s" -> 1e9;
-            case "m" -> 60e9;
-            case "h" -> 3600e9;
-            default -> Double.NaN;
-        };
     }
 
     /** When a message that was stored at {@code timeNanos} goes; the largest number for too far away. */

@@ -1,9 +1,8 @@
 package dev.natsbroker.broker.jetstream.stream.schedule;
 
-import dev.natsbroker.broker.jetstream.stream.message.MessageTtl;
 import dev.natsbroker.broker.json.GoJsonException;
 import dev.natsbroker.broker.json.GoTime;
-import java.nio.charset.StandardCharsets;
+import dev.natsbroker.broker.text.GoDuration;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -53,11 +52,12 @@ record MessageSchedule(
     }
 
     private static @Nullable MessageSchedule every(String interval) {
-        byte[] bytes = interval.getBytes(StandardCharsets.UTF_8);
-        double nanos = MessageTtl.durationNanos(bytes, 0, bytes.length);
-        return nanos >= SECOND_NANOS && nanos < Long.MAX_VALUE
-                ? new MessageSchedule(null, (long) nanos, null, ZoneOffset.UTC)
-                : null;
+        try {
+            long nanos = GoDuration.parse(interval).toNanos();
+            return nanos >= SECOND_NANOS ? new MessageSchedule(null, nanos, null, ZoneOffset.UTC) : null;
+        } catch (IllegalArgumentException noDuration) {
+            return null;
+        }
     }
 
     private static String expand(String pattern) {

@@ -267,7 +267,7 @@ public final class ScheduledMessages implements MessageSchedules {
 
     private void fire(ScheduleTable.Entry entry) {
         if (publish.publish(entry)) {
-            // It has moved on if its message was stored; else there was no room for it.
+            // It has moved on if its message was stored; else there was no space for it.
             table.postpone(entry, now() + RETRY_NANOS);
         } else {
             table.remove(entry.subject());

@@ -1,4 +1,4 @@
-package dev.natsbroker.broker.runtime;
+package dev.natsbroker.broker.log;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -23,7 +23,7 @@ final class SyslogConnections {
 
     private SyslogConnections() {}
 
-    static SyslogConnection open(SyslogAddress address) throws IOException {
+    static SyslogSocket open(SyslogAddress address) throws IOException {
         return switch (address.network()) {
             case "unix" -> unixStream(Path.of(address.host()));
             case "udp" -> udp(resolve(address));
@@ -39,13 +39,13 @@ final class SyslogConnections {
         return resolved;
     }
 
-    private static SyslogConnection udp(InetSocketAddress address) throws SocketException {
+    private static SyslogSocket udp(InetSocketAddress address) throws SocketException {
         DatagramSocket socket = new DatagramSocket();
         socket.connect(address);
         return new Datagrams(socket);
     }
 
-    private static SyslogConnection tcp(InetSocketAddress address) throws IOException {
+    private static SyslogSocket tcp(InetSocketAddress address) throws IOException {
         Socket socket = new Socket();
         try {
             socket.connect(address, CONNECT_MILLIS);
@@ -57,12 +57,12 @@ final class SyslogConnections {
     }
 
     /** Connects to a stream socket of this machine. */
-    static SyslogConnection unixStream(Path path) throws IOException {
+    static SyslogSocket unixStream(Path path) throws IOException {
         SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(path));
         return new Stream(channel, Channels.newOutputStream(channel));
     }
 
-    private record Datagrams(DatagramSocket socket) implements SyslogConnection {
+    private record Datagrams(DatagramSocket socket) implements SyslogSocket {
         @Override
         public void send(byte[] message) throws IOException {
             socket.send(new DatagramPacket(message, Math.min(message.length, UDP_BYTES_MAX)));
@@ -75,7 +75,7 @@ final class SyslogConnections {
     }
 
     /** Messages one after the other; each ends with its line end. */
-    private record Stream(Closeable socket, OutputStream out) implements SyslogConnection {
+    private record Stream(Closeable socket, OutputStream out) implements SyslogSocket {
         @Override
         public void send(byte[] message) throws IOException {
             out.write(message);

@@ -1,7 +1,8 @@
-package dev.natsbroker.broker.runtime;
+package dev.natsbroker.broker.log;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
@@ -19,7 +20,7 @@ final class SyslogLine {
     /** The facility {@code daemon}; nats-server sends none to a server elsewhere. */
     private static final int DAEMON = 3 << 3;
 
-    private final BrokerClock clock;
+    private final InstantSource clock;
     private final ZoneId zone = ZoneId.systemDefault();
     private final @Nullable String host;
     private final String tag;
@@ -32,35 +33,25 @@ final class SyslogLine {
      * @param host this machine's name for a syslog server elsewhere; null for the local one
      * @param tag the name and number of the process
      */
-    SyslogLine(BrokerClock clock, @Nullable String host, String tag) {
+    SyslogLine(InstantSource clock, @Nullable String host, String tag) {
         this.clock = clock;
         this.host = host;
         this.tag = tag;
     }
 
-    byte[] format(ServerLog.Level level, String text) {
-        int priority = (host == null ? DAEMON : 0) + severity(level);
+    byte[] format(Severity level, String text) {
+        int priority = (host == null ? DAEMON : 0) + level.syslogNumber();
         String message =
                 "<" + priority + ">" + time() + (host == null ? " " : " " + host + " ") + tag + ": " + text + "\n";
         return message.getBytes(StandardCharsets.UTF_8);
     }
 
     private String time() {
-        Instant now = clock.now();
+        Instant now = clock.instant();
         if (now.getEpochSecond() != second) {
             second = now.getEpochSecond();
             secondText = (host == null ? LOCAL : REMOTE).format(now.atZone(zone));
         }
         return secondText;
-    }
-
-    private static int severity(ServerLog.Level level) {
-        return switch (level) {
-            case FATAL -> 2;
-            case ERROR -> 3;
-            case WARN -> 4;
-            case INFO, TRACE -> 5;
-            case DEBUG -> 7;
-        };
     }
 }

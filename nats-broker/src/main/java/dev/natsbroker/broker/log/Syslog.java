@@ -1,50 +1,52 @@
-package dev.natsbroker.broker.runtime;
+package dev.natsbroker.broker.log;
 
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Log lines as messages to a syslog server. A broken connection is opened again with the next line; while that fails, lines are
  * lost, and the server is asked again at most every few seconds, so that logging does not hold up the broker.
  */
-final class Syslog implements LogDestination {
+public final class Syslog implements LogDestination {
     private static final String TAG = "nats-server[" + ProcessHandle.current().pid() + "]";
     private static final List<Path> LOCAL_SOCKETS =
             List.of(Path.of("/dev/log"), Path.of("/var/run/syslog"), Path.of("/var/run/log"));
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final BrokerClock clock;
+    private final LongSupplier nanoTime;
     private final SyslogLine line;
     private final Opener opener;
-    private @Nullable SyslogConnection connection;
+    private @Nullable SyslogSocket connection;
     private long lastAttemptNanos;
 
     /** Opens a connection, for the first time or again. */
     @FunctionalInterface
-    interface Opener {
-        SyslogConnection open() throws IOException;
+    private interface Opener {
+        SyslogSocket open() throws IOException;
     }
 
-    private Syslog(BrokerClock clock, SyslogLine line, Opener opener) throws IOException {
-        this.clock = clock;
+    private Syslog(LongSupplier nanoTime, SyslogLine line, Opener opener) throws IOException {
+        this.nanoTime = nanoTime;
         this.line = line;
         this.opener = opener;
         this.connection = opener.open();
     }
 
     /** The syslog server at {@code udp://host:port}, {@code tcp://host:port} or {@code unix:///path}. */
-    static Syslog remote(String url, BrokerClock clock) throws IOException {
+    public static Syslog remote(String url, InstantSource clock, LongSupplier nanoTime) throws IOException {
         SyslogAddress address = SyslogAddress.parse(url);
-        return new Syslog(clock, new SyslogLine(clock, hostName(), TAG), () -> open(address));
+        return new Syslog(nanoTime, new SyslogLine(clock, hostName(), TAG), () -> open(address));
     }
 
-    private static SyslogConnection open(SyslogAddress address) throws IOException {
+    private static SyslogSocket open(SyslogAddress address) throws IOException {
         try {
             return SyslogConnections.open(address);
         } catch (IOException e) {
@@ -54,17 +56,19 @@ final class Syslog implements LogDestination {
     }
 
     /** The syslog server of this machine. */
-    static Syslog local(SyslogConnection.DatagramOpener datagrams, BrokerClock clock) throws IOException {
-        return local(LOCAL_SOCKETS, datagrams, clock);
+    public static Syslog local(SyslogSocket.Opener datagrams, InstantSource clock, LongSupplier nanoTime)
+            throws IOException {
+        return local(LOCAL_SOCKETS, datagrams, clock, nanoTime);
     }
 
-    static Syslog local(List<Path> sockets, SyslogConnection.DatagramOpener datagrams, BrokerClock clock)
+    /** The same at the first of {@code sockets} where one listens. */
+    public static Syslog local(
+            List<Path> sockets, SyslogSocket.Opener datagrams, InstantSource clock, LongSupplier nanoTime)
             throws IOException {
-        return new Syslog(clock, new SyslogLine(clock, null, TAG), () -> openLocal(sockets, datagrams));
+        return new Syslog(nanoTime, new SyslogLine(clock, null, TAG), () -> openLocal(sockets, datagrams));
     }
 
-    private static SyslogConnection openLocal(List<Path> sockets, SyslogConnection.DatagramOpener datagrams)
-            throws IOException {
+    private static SyslogSocket openLocal(List<Path> sockets, SyslogSocket.Opener datagrams) throws IOException {
         IOException failure =
                 new IOException("error connecting to syslog: no system log listens at " + sockets + " of this machine");
         for (Path socket : sockets) {
@@ -96,9 +100,9 @@ final class Syslog implements LogDestination {
     }
 
     @Override
-    public void write(ServerLog.Level level, String text) throws IOException {
+    public void write(Severity level, String text) throws IOException {
         byte[] message = line.format(level, text);
-        SyslogConnection current = connection;
+        SyslogSocket current = connection;
         if (current != null) {
             try {
                 current.send(message);
@@ -106,18 +110,18 @@ final class Syslog implements LogDestination {
             } catch (IOException broken) {
                 close();
             }
-        } else if (clock.nanoTime() - lastAttemptNanos < RETRY_NANOS) {
+        } else if (nanoTime.getAsLong() - lastAttemptNanos < RETRY_NANOS) {
             throw new IOException("no connection to syslog");
         }
-        lastAttemptNanos = clock.nanoTime();
-        SyslogConnection again = opener.open();
+        lastAttemptNanos = nanoTime.getAsLong();
+        SyslogSocket again = opener.open();
         connection = again;
         again.send(message);
     }
 
     @Override
     public void close() throws IOException {
-        SyslogConnection current = connection;
+        SyslogSocket current = connection;
         connection = null;
         if (current != null) {
             current.close();

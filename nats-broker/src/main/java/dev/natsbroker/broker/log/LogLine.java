@@ -1,7 +1,8 @@
-package dev.natsbroker.broker.runtime;
+package dev.natsbroker.broker.log;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Builds log lines of the form {@code [pid] 2006/01/02 15:04:05.000000 [INF] text} as bytes, in a buffer that is used again, so
  * that tracing makes little garbage. Not thread-safe.
  */
-final class LogLine {
+public final class LogLine {
     private static final DateTimeFormatter SECOND = DateTimeFormatter.ofPattern("yyyy/MM/dd HH:mm:ss.");
     private static final int FIRST_BYTES = 512;
     /** A buffer that one long line has made larger than this is not kept. */
@@ -19,7 +20,7 @@ final class LogLine {
 
     private static final int MICROSECOND_DIGITS = 6;
 
-    private final BrokerClock clock;
+    private final InstantSource clock;
     /** The zone of the time; null for lines without a time. */
     private final @Nullable ZoneId zone;
 
@@ -36,48 +37,37 @@ final class LogLine {
      * @param zone of the time; null for lines without a time
      * @param colored whether the labels have colours, for a terminal
      */
-    LogLine(BrokerClock clock, long pid, @Nullable ZoneId zone, boolean colored) {
+    public LogLine(InstantSource clock, long pid, @Nullable ZoneId zone, boolean colored) {
         this.clock = clock;
         this.zone = zone;
         this.start = ascii("[" + pid + "] ");
-        ServerLog.Level[] levels = ServerLog.Level.values();
+        Severity[] levels = Severity.values();
         this.labels = new byte[levels.length][];
-        for (ServerLog.Level level : levels) {
-            labels[level.ordinal()] = ascii("[" + (colored ? colored(level) : level.label()) + "] ");
+        for (Severity level : levels) {
+            labels[level.ordinal()] = ascii("[" + (colored ? level.coloredLabel() : level.label()) + "] ");
         }
     }
 
-    private static String colored(ServerLog.Level level) {
-        String color = switch (level) {
-            case INFO -> "32";
-            case WARN -> "0;93";
-            case ERROR, FATAL -> "31";
-            case DEBUG -> "36";
-            case TRACE -> "33";
-        };
-        return "\u001b[" + color + "m" + level.label() + "\u001b[0m";
-    }
-
     /** Builds a line; {@link #bytes} and {@link #length} hold it until the next call. */
-    void format(ServerLog.Level level, String text) {
+    public void format(Severity level, String text) {
         if (bytes.length > KEPT_BYTES) {
             bytes = new byte[FIRST_BYTES];
         }
         length = 0;
         append(start);
         if (zone != null) {
-            appendTime(clock.now(), zone);
+            appendTime(clock.instant(), zone);
         }
         append(labels[level.ordinal()]);
         append(text);
         append('\n');
     }
 
-    byte[] bytes() {
+    public byte[] bytes() {
         return bytes;
     }
 
-    int length() {
+    public int length() {
         return length;
     }
 

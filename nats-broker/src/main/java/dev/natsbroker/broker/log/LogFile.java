@@ -1,5 +1,6 @@
-package dev.natsbroker.broker.runtime;
+package dev.natsbroker.broker.log;
 
+import dev.natsbroker.broker.text.GoFileError;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -7,6 +8,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -20,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * nanosecond, and a new one is begun; the oldest of those put aside are removed, so that with the current one not more than the
  * wanted number are left (nats-server counts in this way).
  */
-final class LogFile implements LogDestination {
+public final class LogFile implements LogDestination {
     private static final DateTimeFormatter ASIDE = DateTimeFormatter.ofPattern(".yyyy.MM.dd.HH.mm.ss.nnnnnnnnn");
     private static final Pattern ASIDE_PATTERN =
             Pattern.compile("\\.\\d{4}\\.\\d{2}\\.\\d{2}\\.\\d{2}\\.\\d{2}\\.\\d{2}(\\.\\d{1,9})?");
 
     private final Path file;
-    private final BrokerClock clock;
+    private final InstantSource clock;
     private final LogLine line;
     private final long sizeLimitBytes;
     private final int filesMax;
@@ -41,7 +43,7 @@ final class LogFile implements LogDestination {
      * @param sizeLimitBytes see the class; 0 for no limit
      * @param filesMax how many files are kept, the current one included; 0 for all
      */
-    LogFile(Path file, long sizeLimitBytes, int filesMax, LogLine line, BrokerClock clock) throws IOException {
+    public LogFile(Path file, long sizeLimitBytes, int filesMax, LogLine line, InstantSource clock) throws IOException {
         this.file = file;
         this.clock = clock;
         this.line = line;
@@ -50,7 +52,7 @@ final class LogFile implements LogDestination {
         this.nextLimitBytes = sizeLimitBytes;
         open();
         if (isFull()) {
-            write(ServerLog.Level.INFO, "Rotating logfile...");
+            write(Severity.INFO, "Rotating logfile...");
         }
     }
 
@@ -80,7 +82,7 @@ final class LogFile implements LogDestination {
     }
 
     @Override
-    public void write(ServerLog.Level level, String text) throws IOException {
+    public void write(Severity level, String text) throws IOException {
         append(level, text);
         if (isFull()) {
             rotate();
@@ -91,7 +93,7 @@ final class LogFile implements LogDestination {
         return sizeLimitBytes > 0 && sizeBytes > nextLimitBytes;
     }
 
-    private void append(ServerLog.Level level, String text) throws IOException {
+    private void append(Severity level, String text) throws IOException {
         line.format(level, text);
         OutputStream current = out == null ? open() : out;
         current.write(line.bytes(), 0, line.length());
@@ -99,7 +101,7 @@ final class LogFile implements LogDestination {
     }
 
     private void rotate() throws IOException {
-        LocalDateTime now = LocalDateTime.ofInstant(clock.now(), ZoneId.systemDefault());
+        LocalDateTime now = LocalDateTime.ofInstant(clock.instant(), ZoneId.systemDefault());
         Path aside = file.resolveSibling(file.getFileName() + ASIDE.format(now));
         close();
         try {
@@ -107,13 +109,13 @@ final class LogFile implements LogDestination {
         } catch (IOException e) {
             nextLimitBytes = sizeBytes * 2;
             append(
-                    ServerLog.Level.ERROR,
-                    "Unable to rotate log (" + FileErrors.describe("rename", file, e)
+                    Severity.ERROR,
+                    "Unable to rotate log (" + GoFileError.describe("rename", file, e)
                             + "), will attempt next rotation at size " + nextLimitBytes);
             return;
         }
         nextLimitBytes = sizeLimitBytes;
-        append(ServerLog.Level.INFO, "Rotated log, backup saved as \"" + aside + "\"");
+        append(Severity.INFO, "Rotated log, backup saved as \"" + aside + "\"");
         if (filesMax > 0) {
             removeOldest();
         }
@@ -125,8 +127,8 @@ final class LogFile implements LogDestination {
             aside = filesPutAside();
         } catch (IOException e) {
             append(
-                    ServerLog.Level.ERROR,
-                    "Unable to read directory for log purge (" + FileErrors.describe("open", folder(), e)
+                    Severity.ERROR,
+                    "Unable to read directory for log purge (" + GoFileError.describe("open", folder(), e)
                             + "), will attempt next rotation");
             return;
         }
@@ -135,12 +137,12 @@ final class LogFile implements LogDestination {
                 Files.deleteIfExists(old);
             } catch (IOException e) {
                 append(
-                        ServerLog.Level.ERROR,
-                        "Unable to remove backup log file (" + FileErrors.describe("remove", old, e)
+                        Severity.ERROR,
+                        "Unable to remove backup log file (" + GoFileError.describe("remove", old, e)
                                 + "), will attempt next rotation");
                 return;
             }
-            append(ServerLog.Level.INFO, "Purged log file \"" + old.getFileName() + "\"");
+            append(Severity.INFO, "Purged log file \"" + old.getFileName() + "\"");
         }
     }
 

@@ -1,4 +1,4 @@
-package dev.natsbroker.broker.config;
+package dev.natsbroker.broker.config.flags;
 
 import dev.natsbroker.broker.config.conf.GoFormat;
 import java.util.ArrayList;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>One or two dashes; {@code -f value} or {@code -f=value}, for switches only {@code -f} and {@code -f=false}. Flags end
  * at the first word that is none. An argument {@code --some.property=value}, which nats-server does not have, is passed on.
  */
-final class Flags {
+public final class Flags {
     private final Map<FlagDefinition, Object> values = new EnumMap<>(FlagDefinition.class);
     private final List<String> words = new ArrayList<>();
     private final List<String> passedOn = new ArrayList<>();
@@ -21,7 +21,7 @@ final class Flags {
     private Flags() {}
 
     /** A flag that is unknown or has a wrong value. */
-    static final class FlagException extends Exception {
+    public static final class FlagException extends Exception {
         private static final long serialVersionUID = 1L;
 
         FlagException(String message) {
@@ -29,11 +29,11 @@ final class Flags {
         }
     }
 
-    static Flags none() {
+    public static Flags none() {
         return new Flags();
     }
 
-    static Flags parse(String... args) throws FlagException {
+    public static Flags parse(String... args) throws FlagException {
         Flags flags = new Flags();
         int i = 0;
         while (i < args.length && isFlag(args[i])) {
@@ -130,44 +130,44 @@ final class Flags {
         return new FlagException("invalid value " + GoFormat.quote(value) + " for flag -" + name + ": " + reason);
     }
 
-    boolean has(FlagDefinition flag) {
+    public boolean has(FlagDefinition flag) {
         return values.containsKey(flag);
     }
 
     /** Whether a switch is given and on. */
-    boolean on(FlagDefinition flag) {
+    public boolean on(FlagDefinition flag) {
         return Boolean.TRUE.equals(values.get(flag));
     }
 
     @Nullable
-    Boolean truth(FlagDefinition flag) {
+    public Boolean truth(FlagDefinition flag) {
         return (Boolean) values.get(flag);
     }
 
     @Nullable
-    Long number(FlagDefinition flag) {
+    public Long number(FlagDefinition flag) {
         return (Long) values.get(flag);
     }
 
     @Nullable
-    String text(FlagDefinition flag) {
+    public String text(FlagDefinition flag) {
         return (String) values.get(flag);
     }
 
     /** The text of a flag; null if it is not given or empty. */
     @Nullable
-    String nonEmpty(FlagDefinition flag) {
+    public String nonEmpty(FlagDefinition flag) {
         String text = text(flag);
         return text == null || text.isEmpty() ? null : text;
     }
 
     /** The words after the flags. */
-    List<String> words() {
+    public List<String> words() {
         return List.copyOf(words);
     }
 
     /** Arguments for others. */
-    List<String> passedOn() {
+    public List<String> passedOn() {
         return List.copyOf(passedOn);
     }
 }

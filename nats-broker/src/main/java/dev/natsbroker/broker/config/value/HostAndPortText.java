@@ -1,4 +1,4 @@
-package dev.natsbroker.broker.config;
+package dev.natsbroker.broker.config.value;
 
 import org.jspecify.annotations.Nullable;
 
@@ -8,15 +8,15 @@ import org.jspecify.annotations.Nullable;
  * @param host may be empty
  * @param port may be empty
  */
-record HostAndPortText(String host, String port) {
+public record HostAndPortText(String host, String port) {
 
     /** An address for a message, without a user and a password that somebody has put in front of it. */
-    static String shown(String address) {
+    public static String shown(String address) {
         return address.contains("://") ? address : address.substring(address.lastIndexOf('@') + 1);
     }
 
     /** Splits a text; null if it has not this form. */
-    static @Nullable HostAndPortText split(String text) {
+    public static @Nullable HostAndPortText split(String text) {
         int colon = text.lastIndexOf(':');
         if (colon < 0) {
             return null;

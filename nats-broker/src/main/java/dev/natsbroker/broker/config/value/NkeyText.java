@@ -1,13 +1,13 @@
-package dev.natsbroker.broker.config;
+package dev.natsbroker.broker.config.value;
 
 import java.util.stream.IntStream;
 
 /** The form of public NKeys: base 32 of a prefix, 32 bytes of key and a checksum. */
-final class NkeyText {
-    static final int ACCOUNT = 0;
-    static final int OPERATOR = 14 << 3;
-    static final int USER = 20 << 3;
-    static final int CURVE = 23 << 3;
+public final class NkeyText {
+    public static final int ACCOUNT = 0;
+    public static final int OPERATOR = 14 << 3;
+    public static final int USER = 20 << 3;
+    public static final int CURVE = 23 << 3;
     private static final int SERVER = 13 << 3;
     private static final int CLUSTER = 2 << 3;
 
@@ -19,12 +19,12 @@ final class NkeyText {
     private NkeyText() {}
 
     /** Whether the text is a public key of a kind that signs. */
-    static boolean isSigningKey(String text) {
+    public static boolean isSigningKey(String text) {
         return IntStream.of(OPERATOR, ACCOUNT, USER, SERVER, CLUSTER).anyMatch(prefix -> isPublic(text, prefix));
     }
 
     /** Whether the text is a public key of the kind with this prefix byte. */
-    static boolean isPublic(String text, int prefix) {
+    public static boolean isPublic(String text, int prefix) {
         if (text.length() != TEXT_LENGTH) {
             return false;
         }

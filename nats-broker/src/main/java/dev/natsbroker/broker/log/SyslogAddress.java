@@ -1,5 +1,6 @@
-package dev.natsbroker.broker.runtime;
+package dev.natsbroker.broker.log;
 
+import dev.natsbroker.broker.text.UrlSecrets;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -12,11 +13,11 @@ import java.util.Set;
  * @param host name or address; for {@code unix} the path of the socket
  * @param port for {@code udp} and {@code tcp}
  */
-record SyslogAddress(String network, String host, int port) {
+public record SyslogAddress(String network, String host, int port) {
     private static final Set<String> NETWORKS = Set.of("udp", "tcp", "unix");
 
     /** Reads {@code udp://host:port}, {@code tcp://host:port} or {@code unix:///path}. */
-    static SyslogAddress parse(String text) throws IOException {
+    public static SyslogAddress parse(String text) throws IOException {
         URI uri;
         try {
             uri = new URI(text);

@@ -1,17 +1,17 @@
-package dev.natsbroker.broker.config;
+package dev.natsbroker.broker.config.value;
 
 import dev.natsbroker.broker.config.conf.GoFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The form of subjects in permissions and mappings. */
-final class SubjectSyntax {
+public final class SubjectSyntax {
     private static final String SPACES = "\t\n\f\r ";
 
     private SubjectSyntax() {}
 
     /** Whether a subject has no empty token, no white space, and {@code >} only as its last token. */
-    static boolean isValid(String subject) {
+    public static boolean isValid(String subject) {
         String[] tokens = subject.split("\\.", -1);
         for (int i = 0; i < tokens.length; i++) {
             String token = tokens[i];
@@ -24,7 +24,7 @@ final class SubjectSyntax {
     }
 
     /** What is wrong with a list of permission subjects; null if nothing is. */
-    static @Nullable String problem(List<String> subjects, boolean queuesAllowed) {
+    public static @Nullable String problem(List<String> subjects, boolean queuesAllowed) {
         for (String subject : subjects) {
             String problem = isValid(subject) ? null : problemOfEntry(subject, queuesAllowed);
             if (problem != null) {

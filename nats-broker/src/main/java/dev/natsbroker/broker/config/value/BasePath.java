@@ -1,15 +1,15 @@
-package dev.natsbroker.broker.config;
+package dev.natsbroker.broker.config.value;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
 
 /** The path in front of the monitoring endpoints. */
-final class BasePath {
+public final class BasePath {
 
     private BasePath() {}
 
     /** The path with one slash in front, none after, and without empty, {@code .} and {@code ..} parts. */
-    static String normalize(String path) {
+    public static String normalize(String path) {
         Deque<String> parts = new ArrayDeque<>();
         for (String part : path.split("/", -1)) {
             if (part.equals("..")) {

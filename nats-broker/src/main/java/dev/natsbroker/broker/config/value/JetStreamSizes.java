@@ -1,4 +1,4 @@
-package dev.natsbroker.broker.config;
+package dev.natsbroker.broker.config.value;
 
 import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.conf.ConfigValue;
@@ -7,7 +7,7 @@ import java.math.BigInteger;
 import java.util.regex.Pattern;
 
 /** Numbers and sizes in the forms and with the texts of the block {@code jetstream}. */
-final class JetStreamSizes {
+public final class JetStreamSizes {
     private static final Pattern INTEGER = Pattern.compile("[+-]?[0-9]+");
     private static final String UNITS = "KMGT";
     private static final int BITS_PER_UNIT = 10;
@@ -15,7 +15,7 @@ final class JetStreamSizes {
     private JetStreamSizes() {}
 
     /** Bytes: a number, or a text such as {@code "10G"}; 0 for an empty text. */
-    static long storage(String name, ConfigValue value) {
+    public static long storage(String name, ConfigValue value) {
         Long number = value.integerOrNull();
         if (number != null) {
             return number;
@@ -48,7 +48,7 @@ final class JetStreamSizes {
     }
 
     /** Bytes that may not be negative. */
-    static long absoluteStorage(String key, ConfigValue value) {
+    public static long absoluteStorage(String key, ConfigValue value) {
         long bytes = storage(key, value);
         if (bytes < 0) {
             throw unexpected("an absolute size for " + GoFormat.quote(key), value);
@@ -57,7 +57,7 @@ final class JetStreamSizes {
     }
 
     /** A count, kept within the range of an int. */
-    static int count(String key, ConfigValue value) {
+    public static int count(String key, ConfigValue value) {
         Long number = value.integerOrNull();
         if (number == null) {
             throw unexpected("a parseable size for " + GoFormat.quote(key), value);
@@ -66,14 +66,14 @@ final class JetStreamSizes {
     }
 
     /** A number that may not be negative. */
-    static void absolute(String key, ConfigValue value) {
+    public static void absolute(String key, ConfigValue value) {
         Long number = value.integerOrNull();
         if (number == null || number < 0) {
             throw unexpected("an absolute size for " + GoFormat.quote(key), value);
         }
     }
 
-    static void between(String key, ConfigValue value, int least, int most) {
+    public static void between(String key, ConfigValue value, int least, int most) {
         Long number = value.integerOrNull();
         if (number == null || number < least || number > most) {
             throw unexpected(

@@ -1,4 +1,4 @@
-package dev.natsbroker.broker.config;
+package dev.natsbroker.broker.config.flags;
 
 import java.util.Arrays;
 import java.util.HashMap;
@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The flags of the command line, by all their names. */
-enum FlagDefinition {
+public enum FlagDefinition {
     HOST(Kind.TEXT, "addr", "a", "net"),
     PORT(Kind.NUMBER, "port", "p"),
     SERVER_NAME(Kind.TEXT, "name", "n", "server_name"),
@@ -57,7 +57,7 @@ enum FlagDefinition {
     private final String[] names;
 
     /** What a flag takes. */
-    enum Kind {
+    public enum Kind {
         /** Nothing, or {@code =true} and the like. */
         SWITCH,
         /** A whole number. */
@@ -71,11 +71,11 @@ enum FlagDefinition {
         this.names = names;
     }
 
-    Kind kind() {
+    public Kind kind() {
         return kind;
     }
 
-    static @Nullable FlagDefinition named(String name) {
+    public static @Nullable FlagDefinition named(String name) {
         return BY_NAME.get(name);
     }
 

@@ -1,4 +1,4 @@
-package dev.natsbroker.broker.runtime;
+package dev.natsbroker.broker.text;
 
 import java.util.regex.Pattern;
 

@@ -1,4 +1,4 @@
-package dev.natsbroker.broker.config;
+package dev.natsbroker.broker.config.value;
 
 import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.conf.ConfigValue;
@@ -12,12 +12,12 @@ import java.util.Map;
  * <p>To start without a part that somebody relies on would lose or expose data, so such a key is an error; it is fine
  * where it only says that the part is off.
  */
-final class UnsupportedParts {
+public final class UnsupportedParts {
 
     private UnsupportedParts() {}
 
     /** Adds the keys of the top level. */
-    static void addTo(Keys keys) {
+    public static void addTo(Keys keys) {
         add(keys, "MQTT clients are not built yet", "mqtt");
 
         add(keys, "answers of OCSP responders are kept in memory only", "ocsp_cache");
@@ -29,7 +29,7 @@ final class UnsupportedParts {
     }
 
     /** Fails unless the value switches the part off: false, 0, or nothing in it. */
-    static void requireOff(String key, ConfigValue value, String reason) {
+    public static void requireOff(String key, ConfigValue value, String reason) {
         Object data = value.data();
         boolean off = data.equals(false)
                 || data.equals(0L)

@@ -1,4 +1,4 @@
-package dev.natsbroker.broker.config;
+package dev.natsbroker.broker.config.value;
 
 import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.conf.ConfigValue;
@@ -12,16 +12,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Single values as several blocks have them: durations, addresses, paths, lists of texts. */
-final class ConfigScalars {
+public final class ConfigScalars {
     private static final long MAX_SECONDS = Duration.ofNanos(Long.MAX_VALUE).toSeconds();
 
     private ConfigScalars() {}
 
     /** A host and a port; an empty host stands for the default one. */
-    record HostPort(String host, int port) {}
+    public record HostPort(String host, int port) {}
 
     /** A duration; a plain number is taken as seconds with a warning. */
-    static Duration duration(String key, ConfigValue value, Problems problems) {
+    public static Duration duration(String key, ConfigValue value, Problems problems) {
         String text = value.stringOrNull();
         Duration duration;
         if (text != null) {
@@ -37,7 +37,7 @@ final class ConfigScalars {
         return duration;
     }
 
-    static Duration parseDuration(ConfigValue value, String text, String errorPrefix) {
+    public static Duration parseDuration(ConfigValue value, String text, String errorPrefix) {
         try {
             return GoFormat.parseDuration(text);
         } catch (IllegalArgumentException e) {
@@ -53,7 +53,7 @@ final class ConfigScalars {
     }
 
     /** A timeout as a duration, or as seconds with or without fraction. */
-    static Duration timeout(String block, ConfigValue value) {
+    public static Duration timeout(String block, ConfigValue value) {
         Duration timeout;
         String text = value.stringOrNull();
         if (text != null) {
@@ -74,7 +74,7 @@ final class ConfigScalars {
     }
 
     /** {@code host:port} or just a port. */
-    static HostPort listen(ConfigValue value) {
+    public static HostPort listen(ConfigValue value) {
         if (value.data() instanceof Long number) {
             return new HostPort("", port(value, number));
         }
@@ -93,7 +93,7 @@ final class ConfigScalars {
         }
     }
 
-    static int port(ConfigValue value, long port) {
+    public static int port(ConfigValue value, long port) {
         if (port < -1 || port > 65_535) {
             throw value.error(
                     "port " + port + " is out of range: use 1 to 65535, 0 for the default, or -1 for a free port");
@@ -101,7 +101,7 @@ final class ConfigScalars {
         return (int) port;
     }
 
-    static Path path(ConfigValue value, String text) {
+    public static Path path(ConfigValue value, String text) {
         try {
             return Path.of(text);
         } catch (InvalidPathException e) {
@@ -110,13 +110,13 @@ final class ConfigScalars {
     }
 
     /** A path; null for an empty text. */
-    static @Nullable Path path(ConfigValue value) {
+    public static @Nullable Path path(ConfigValue value) {
         String text = value.string();
         return text.isEmpty() ? null : path(value, text);
     }
 
     /** A text or a list of texts. */
-    static List<String> strings(String field, ConfigValue value, Problems problems) {
+    public static List<String> strings(String field, ConfigValue value, Problems problems) {
         String single = value.stringOrNull();
         if (single != null) {
             return List.of(single);
@@ -138,16 +138,16 @@ final class ConfigScalars {
     }
 
     /** The value, or the default if it is zero, which nats-server takes as not set. */
-    static Duration orDefault(Duration value, Duration ifZero) {
+    public static Duration orDefault(Duration value, Duration ifZero) {
         return value.isZero() ? ifZero : value;
     }
 
-    static int orDefault(int value, int ifZero) {
+    public static int orDefault(int value, int ifZero) {
         return value == 0 ? ifZero : value;
     }
 
     /** Fails with the position of the value if the file cannot be read. */
-    static void requireReadable(ConfigValue value, String prefix, Runnable read) {
+    public static void requireReadable(ConfigValue value, String prefix, Runnable read) {
         try {
             read.run();
         } catch (ConfigException e) {
