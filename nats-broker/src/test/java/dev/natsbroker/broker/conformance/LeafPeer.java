@@ -6,21 +6,23 @@ import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/** A server that connects as a leaf node and does what a test says. Used by one thread. */
+/** The other end of a leaf node connection, which does what a test says. Used by one thread. */
 final class LeafPeer implements AutoCloseable {
     private final RawClient socket;
     private final JsonNode info;
     private JsonNode bound;
 
-    private LeafPeer(int port) {
-        this.socket = RawClient.dial(port);
-        this.info = socket.readInfo();
+    /** @param info what the server has said first: INFO, or CONNECT to a {@link ScriptedHub} */
+    LeafPeer(RawClient socket, JsonNode info) {
+        this.socket = socket;
+        this.info = info;
         this.bound = info;
     }
 
     /** A server that has read INFO and sent nothing. */
     static LeafPeer open(TestServer server) {
-        return new LeafPeer(server.leafNodePort());
+        RawClient socket = RawClient.dial(server.leafNodePort());
+        return new LeafPeer(socket, socket.readInfo());
     }
 
     /** A leaf node that has signed in; {@code fields} are added to its CONNECT, each with a comma before it. */
@@ -88,6 +90,12 @@ final class LeafPeer implements AutoCloseable {
     /** All that the server says up to {@code last}, a line. */
     String readUntil(String last) {
         return socket.readUntil(last);
+    }
+
+    /** Says nothing more, and waits until the server has closed the connection. */
+    void hangUp() {
+        socket.shutdownOutput();
+        socket.drainUntilClosed();
     }
 
     /** What the server sends until it closes the connection. */

@@ -64,6 +64,10 @@ final class AcceptedLeafNode extends LeafNode {
 
     @Override
     public void onConnect(byte[] bytes, int offset, int length) {
+        if (hasConnected) {
+            onMalformed("CONNECT from a leaf node that has signed in already");
+            return;
+        }
         PeerInfo said = read("CONNECT", bytes, offset, length);
         if (said == null) {
             return;
@@ -79,10 +83,12 @@ final class AcceptedLeafNode extends LeafNode {
         if (!said.text("lang").isEmpty()) {
             return "attempted to connect to leaf node port";
         }
-        if (said.cluster().indexOf(' ') >= 0) {
-            return "cluster name cannot contain spaces";
+        String origin = Origins.of(said);
+        String ofOrigin = Origins.refusalOf(origin);
+        if (ofOrigin != null) {
+            return ofOrigin;
         }
-        if (nodes().isOwnCluster(said.cluster())) {
+        if (nodes().isOwnCluster(origin)) {
             return "remote leafnode has same cluster name";
         }
         String minimum = nodes().options().minVersion();
@@ -163,7 +169,7 @@ final class AcceptedLeafNode extends LeafNode {
                         .line("INFO"));
         establish(new LeafPeer(
                 said,
-                said.cluster().isEmpty() ? said.text("name") : said.cluster(),
+                Origins.of(said),
                 account,
                 said.text("remote_account"),
                 said.is("is_hub"),

@@ -15,6 +15,7 @@ import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.transport.TlsSetup;
 import java.net.InetSocketAddress;
@@ -247,8 +248,8 @@ public final class LeafNodes {
         }
         open.add(node);
         host.log()
-                .info(node.connection().label() + "Leafnode connection " + (peer.isHub() ? "to hub" : "from") + " \""
-                        + peer.name() + "\" for account " + peer.account().name());
+                .info(node.connection().label() + "Leafnode connection " + (peer.isHub() ? "to hub" : "from") + " "
+                        + Subjects.quote(peer.name()) + " for account " + peer.account().name());
         if (isStopped) {
             node.connection().requestClose(CloseReason.SERVER_SHUTDOWN);
         }

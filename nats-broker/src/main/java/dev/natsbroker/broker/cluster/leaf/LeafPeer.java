@@ -33,7 +33,12 @@ record LeafPeer(
 
     /** The name of the server. */
     String name() {
-        String name = info.text("name");
-        return name.isEmpty() ? info.serverName() : name;
+        return nameIn(info);
+    }
+
+    /** The name of a server in its CONNECT or INFO. */
+    static String nameIn(PeerInfo said) {
+        String name = said.text("name");
+        return name.isEmpty() ? said.serverName() : name;
     }
 }

@@ -123,12 +123,18 @@ final class SolicitedLeafNode extends LeafNode {
     }
 
     private void bound(PeerInfo said) {
+        String origin = Origins.of(said);
+        String refusal = Origins.refusalOf(origin);
+        if (refusal != null) {
+            connection().fail(refusal, CloseReason.PROTOCOL_VIOLATION);
+            return;
+        }
         LeafRemoteOptions options = remote.options();
         SubjectRules out = LeafRules.with(said.rules("export"), options.denyExports());
         SubjectRules in = LeafRules.with(said.rules("import"), options.denyImports());
         establish(new LeafPeer(
                 said,
-                said.cluster().isEmpty() ? said.serverName() : said.cluster(),
+                origin,
                 remote.account(),
                 said.text("remote_account"),
                 !options.hub(),
