@@ -249,6 +249,9 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
             others = changed;
             broker.clusterChanged();
         }
+        if (leafNodes != null && !broker.options().leafNodes().noAdvertise()) {
+            leafNodes.nodes().advertiseWebSockets(webSocketUrls);
+        }
     }
 
     @Override

@@ -22,6 +22,8 @@ import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -161,14 +163,70 @@ class LeafRemotesTest {
                         + first.leafNodeUri() + "\" }] }");
         assertCrosses("early", first, leaf);
         NatsBroker second = servers.start("H2", conf + "\"" + first.clusterUri() + "\"] }");
-        assertCrosses("late", second, leaf);
+        servers.awaitLog("may also connect to 127.0.0.1:" + leafPortOf(second));
 
         first.stop();
 
-        Await.until("the leaf node at the second server", () -> {
+        awaitLeafNodeAt(second);
+    }
+
+    /** The certificate holds {@code localhost} and 127.0.0.1, but not the address at which the second server is found. */
+    @Test
+    @EnabledOnOs(OS.LINUX) // others have one loopback address
+    void shouldLookForTheConfiguredNameInTheCertificateOfADiscoveredServer() {
+        String conf = """
+                leafnodes {
+                  listen: "%s:-1"
+                  authorization { timeout: 3600 }
+                  tls { cert_file: '%s', key_file: '%s', timeout: 3600 }
+                }
+                cluster { name: C, listen: "127.0.0.1:-1", routes: [%s] }
+                """;
+        Path certificate = TlsFiles.path("peer.pem");
+        Path key = TlsFiles.path("peer-key.pem");
+        NatsBroker first = servers.start("H1", conf.formatted("127.0.0.1", certificate, key, ""));
+        NatsBroker second = servers.start("H2", conf.formatted("127.0.0.2", certificate, key, "'" + first.clusterUri() + "'"));
+        servers.start("L", """
+                leafnodes {
+                  reconnect: "20ms"
+                  authorization { timeout: 3600 }
+                  remotes: [{ url: "tls://localhost:%d", tls { ca_file: '%s', timeout: 3600 } }]
+                }
+                """.formatted(leafPortOf(first), TlsFiles.path("peer-ca.pem")));
+        servers.awaitLog("may also connect to 127.0.0.2:" + leafPortOf(second));
+
+        first.stop();
+
+        awaitLeafNodeAt(second);
+    }
+
+    @Test
+    void shouldMoveToAnotherServerByWebSocket() {
+        String conf = port("authorization { timeout: 3600 }")
+                + "websocket { listen: \"127.0.0.1:-1\", no_tls: true, handshake_timeout: \"1h\" }\n"
+                + "cluster { name: C, listen: \"127.0.0.1:-1\", routes: [";
+        NatsBroker first = servers.start("H1", conf + "] }");
+        NatsBroker second = servers.start("H2", conf + "\"" + first.clusterUri() + "\"] }");
+        servers.start(
+                "L",
+                "leafnodes { reconnect: \"20ms\", authorization { timeout: 3600 }, remotes: [{ url: \""
+                        + first.webSocketUri() + "\" }] }");
+        servers.awaitLog("may also connect to 127.0.0.1:" + Objects.requireNonNull(second.webSocketUri()).getPort());
+
+        first.stop();
+
+        awaitLeafNodeAt(second);
+    }
+
+    private void awaitLeafNodeAt(NatsBroker hub) {
+        Await.until("the leaf node at " + hub.view().serverName(), () -> {
             servers.advance(Duration.ofMillis(1));
-            return !linksOf(second).leafNodes(false).isEmpty();
+            return !linksOf(hub).leafNodes(false).isEmpty();
         });
+    }
+
+    private static int leafPortOf(NatsBroker hub) {
+        return Objects.requireNonNull(hub.leafNodeUri()).getPort();
     }
 
     private static String port(String fields) {

@@ -58,6 +58,7 @@ public final class LeafNodes {
     private volatile List<LeafRemote> remotes = List.of();
     private volatile List<String> urls = List.of();
     private volatile List<String> urlsOfOthers = List.of();
+    private volatile List<String> webSocketUrlsOfOthers = List.of();
     private volatile boolean isStopped;
     private int nextLoop;
 
@@ -176,6 +177,7 @@ public final class LeafNodes {
                 .with("tls_required", tls != null)
                 .with("info_on_connect", true)
                 .with("ip", urls.isEmpty() ? "" : urls.get(0))
+                .with("ws_connect_urls", webSocketUrlsOfOthers)
                 .with(
                         "leafnode_urls",
                         Stream.concat(urls.stream(), urlsOfOthers.stream())
@@ -285,6 +287,14 @@ public final class LeafNodes {
     public void advertise(List<String> addresses) {
         if (!addresses.equals(urlsOfOthers)) {
             urlsOfOthers = addresses;
+            forEachAccepted(AcceptedLeafNode::sendInfo);
+        }
+    }
+
+    /** The same for leaf nodes that connect by WebSocket. On the owner. */
+    public void advertiseWebSockets(List<String> addresses) {
+        if (!addresses.equals(webSocketUrlsOfOthers)) {
+            webSocketUrlsOfOthers = addresses;
             forEachAccepted(AcceptedLeafNode::sendInfo);
         }
     }

@@ -10,7 +10,9 @@ import dev.natsbroker.broker.config.HandshakeFirst;
 import dev.natsbroker.broker.config.LeafRemoteOptions;
 import dev.natsbroker.broker.config.ServerUrl;
 import dev.natsbroker.broker.config.TlsOptions;
+import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.transport.TlsDialer;
+import io.netty.util.NetUtil;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps up the connection to a hub, or to one server of several. Owned by the loop of {@link LeafNodes}, but for what says otherwise. */
 final class LeafRemote implements Dialer.Target {
+    private static final int PORT_MAX = 65_535;
+
     private final LeafNodes nodes;
     private final LeafRemoteOptions options;
     private final Account account;
@@ -116,7 +120,24 @@ final class LeafRemote implements Dialer.Target {
     }
 
     void startTls(PeerConnection connection) {
-        connection.startTls(tls, current.host(), current.port());
+        ServerUrl url = current;
+        connection.startTls(tls, certificateNameOf(url), url.port());
+    }
+
+    /** A hub tells of its cluster by addresses, while certificates hold names: that of a configured server is good for all. */
+    private String certificateNameOf(ServerUrl url) {
+        if (configured.contains(url) || !isAddress(url.host())) {
+            return url.host();
+        }
+        return configured.stream()
+                .map(ServerUrl::host)
+                .filter(host -> !isAddress(host))
+                .findFirst()
+                .orElse(url.host());
+    }
+
+    private static boolean isAddress(String host) {
+        return NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
     }
 
     /** The other server has told where the servers of its cluster are. */
@@ -124,14 +145,36 @@ final class LeafRemote implements Dialer.Target {
         if (options.ignoresDiscovered()) {
             return;
         }
+        List<ServerUrl> before = urls;
         List<ServerUrl> all = new ArrayList<>(configured);
         for (String address : addresses) {
-            ServerUrl url = ServerUrl.parse(current.scheme() + "://" + address).withLogin(current.login());
-            if (all.stream().noneMatch(known -> known.isAt(url))) {
+            ServerUrl url = urlOf(address);
+            if (url != null && all.stream().noneMatch(known -> known.isAt(url))) {
                 all.add(url);
             }
         }
         urls = List.copyOf(all);
+        all.stream()
+                .filter(url -> !before.contains(url))
+                .forEach(url -> nodes.log().debug("Leafnode may also connect to " + url.host() + ":" + url.port()));
+    }
+
+    /** The way to a server that the other one has told of; null if {@code address} is of no use. */
+    private @Nullable ServerUrl urlOf(String address) {
+        String problem;
+        try {
+            ServerUrl url = ServerUrl.parse(current.scheme() + "://" + address);
+            if (url.port() > 0 && url.port() <= PORT_MAX) {
+                return url.withLogin(current.login());
+            }
+            problem = "has no port, or no valid one";
+        } catch (IllegalArgumentException e) {
+            problem = String.valueOf(e.getMessage());
+        }
+        nodes.log()
+                .warn("Leafnode does not use the address " + Subjects.quote(address) + " that \"" + current
+                        + "\" advertises: it " + problem);
+        return null;
     }
 
     /** The next attempt has to wait for so long. */

@@ -68,7 +68,9 @@ final class SolicitedLeafNode extends LeafNode {
         } else if (peer() == null && said.is("connect_info")) {
             bound(said);
         }
-        remote.discovered(said.texts(remote.url().isWebSocket() ? "ws_connect_urls" : "leafnode_urls"));
+        if (!isClosing()) { // a port of another kind tells of addresses, too
+            remote.discovered(said.texts(remote.url().isWebSocket() ? "ws_connect_urls" : "leafnode_urls"));
+        }
     }
 
     private void introduced(PeerInfo said) {
