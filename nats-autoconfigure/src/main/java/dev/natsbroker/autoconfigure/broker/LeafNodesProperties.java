@@ -70,6 +70,7 @@ public record LeafNodesProperties(
      * @param denyExports Subjects whose messages do not go there.
      * @param noRandomize Whether the URLs are tried in their order.
      * @param isolateLeafnodeInterest Whether the other server is not told of the other leaf nodes of this one.
+     * @param requestIsolation Whether the other server is asked not to tell this one of its other leaf nodes.
      * @param ignoreDiscoveredServers Whether only these URLs are tried, and none that the other server tells of.
      */
     public record Remote(
@@ -83,6 +84,7 @@ public record LeafNodesProperties(
             @DefaultValue List<String> denyExports,
             @DefaultValue("false") boolean noRandomize,
             @DefaultValue("false") boolean isolateLeafnodeInterest,
+            @DefaultValue("false") boolean requestIsolation,
             @DefaultValue("false") boolean ignoreDiscoveredServers) {
 
         @Override

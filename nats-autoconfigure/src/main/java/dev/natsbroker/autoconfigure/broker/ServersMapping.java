@@ -95,6 +95,7 @@ final class ServersMapping {
                 .denyExports(remote.denyExports())
                 .shuffles(!remote.noRandomize())
                 .isolates(remote.isolateLeafnodeInterest())
+                .requestsIsolation(remote.requestIsolation())
                 .ignoresDiscovered(remote.ignoreDiscoveredServers())
                 .build();
     }

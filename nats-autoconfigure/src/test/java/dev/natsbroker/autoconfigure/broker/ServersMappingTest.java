@@ -102,6 +102,7 @@ class ServersMappingTest {
                 "leaf-nodes.remotes[0].deny-exports=d",
                 "leaf-nodes.remotes[0].no-randomize=true",
                 "leaf-nodes.remotes[0].isolate-leafnode-interest=true",
+                "leaf-nodes.remotes[0].request-isolation=true",
                 "leaf-nodes.remotes[0].ignore-discovered-servers=true");
 
         assertThat(options.leafNodes())
@@ -119,6 +120,7 @@ class ServersMappingTest {
                             urls: [ "nats-leaf://hub.example", "nats-leaf://hub2.example:7500" ]
                             account: SHOP, nkey: SEED, hub: true, deny_imports: c, deny_exports: d
                             no_randomize: true, isolate_leafnode_interest: true, ignore_discovered_servers: true
+                            request_isolation: true
                           } ]
                         }
                         """.replace("SEED", SEED)).leafNodes());

@@ -238,16 +238,22 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
         if (subscription.sink() == this || subscription.sink().isObserver()) {
             return false;
         }
+        if (peer.isIsolated() && isOfLeafNode(subscription)) {
+            return false;
+        }
         if (subscription.sink() instanceof ShadowLink shadow) {
-            boolean isHidden = !peer.isHub() && peer.isIsolated() && shadow.isAnnounced();
-            return !isHidden && shadow.takesFrom(source, false);
+            return shadow.takesFrom(source, false);
         }
-        boolean isOfServer = subscription.sink() instanceof LinkSink;
         if (peer.isHub()) {
-            return !isOfServer || subscription.sink().isAnnounced();
+            return !(subscription.sink() instanceof LinkSink) || subscription.sink().isAnnounced();
         }
-        boolean isOfLeaf = subscription.origin() != null;
-        return !isOfLeaf || !peer.isIsolated() && !Arrays.equals(subscription.origin(), origin);
+        return subscription.origin() == null || !Arrays.equals(subscription.origin(), origin);
+    }
+
+    /** Whether it has come over a leaf node connection, of this server or of another one in the cluster. */
+    private static boolean isOfLeafNode(Subscription subscription) {
+        return subscription.origin() != null
+                || (subscription.sink() instanceof LinkSink other && other.kind() == ConnectionKind.LEAF);
     }
 
     @Override

@@ -140,7 +140,7 @@ final class SolicitedLeafNode extends LeafNode {
                 remote.account(),
                 said.text("remote_account"),
                 !options.hub(),
-                options.isolates(),
+                options.isolates() || nodes().options().isolates(),
                 new LeafRules(out, in, remote.account().isSystem())));
     }
 
