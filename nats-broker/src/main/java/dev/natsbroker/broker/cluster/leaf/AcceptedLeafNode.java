@@ -5,11 +5,13 @@ import dev.natsbroker.broker.auth.AuthResult;
 import dev.natsbroker.broker.auth.ClientDetails;
 import dev.natsbroker.broker.auth.Credentials;
 import dev.natsbroker.broker.auth.Permissions;
+import dev.natsbroker.broker.auth.ResponsePermits;
 import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.config.PermissionOptions;
+import dev.natsbroker.broker.config.ResponseOptions;
 import dev.natsbroker.broker.config.SubjectRules;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.protocol.CloseReason;
@@ -174,10 +176,15 @@ final class AcceptedLeafNode extends LeafNode {
                 said.text("remote_account"),
                 said.is("is_hub"),
                 nodes().options().isolates() || said.is("isolate"),
-                new LeafRules(wanted, allowed.publish(), account.isSystem())));
+                new LeafRules(wanted, allowed.publish(), permitsOf(granted), account.isSystem(), said.is("is_hub"))));
         login = new LeafLogin(connection(), nodes(), user);
         checkLogin();
         connection().resumeDecoding();
+    }
+
+    private @Nullable ResponsePermits permitsOf(@Nullable Permissions granted) {
+        ResponseOptions responses = granted == null ? null : granted.responses();
+        return responses == null ? null : new ResponsePermits(responses, nodes().clock()::nanoTime);
     }
 
     /** Ends the connection unless its user may still be in. */

@@ -157,6 +157,7 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
         if (from.isForGroupsOnly()) {
             SecondChoice.mark(queues);
         }
+        peer.rules().sending(message);
         link.begin(target, batch);
         try {
             if (takesHeaders) {

@@ -109,7 +109,10 @@ abstract class LeafNode implements PeerSession {
                     CloseReason.PROTOCOL_VIOLATION);
             return;
         }
-        established.set(interest);
+        byte[] queue = interest.queue();
+        if (queue == null || peer.rules().mayServe(interest.subject(), queue)) {
+            established.set(interest);
+        }
     }
 
     /** A leaf node must not ask for a subject that it may not have; what it has of a wildcard is looked at message by message. */
@@ -155,9 +158,12 @@ abstract class LeafNode implements PeerSession {
         byte[] buffer = message.subjectBuffer();
         int offset = message.subjectOffset();
         int length = message.subjectLength();
-        if (mayReceive(established.peer(), buffer, offset, length)) {
-            established.receive(received, connection.loop().router());
-        } else if (!established.peer().isHub() && buffer[offset] != '$') {
+        LeafPeer peer = established.peer();
+        if (mayReceive(peer, buffer, offset, length) || peer.rules().takesAsResponse(buffer, offset, length)) {
+            if (peer.rules().mayAnswer(message)) {
+                established.receive(received, connection.loop().router());
+            }
+        } else if (!peer.isHub() && buffer[offset] != '$') {
             connection.fail(
                     "Permissions Violation for Publish to "
                             + Subjects.quote(new String(buffer, offset, length, StandardCharsets.UTF_8)),

@@ -141,7 +141,7 @@ final class SolicitedLeafNode extends LeafNode {
                 said.text("remote_account"),
                 !options.hub(),
                 options.isolates() || nodes().options().isolates(),
-                new LeafRules(out, in, remote.account().isSystem())));
+                new LeafRules(out, in, null, remote.account().isSystem(), !options.hub())));
     }
 
     @Override
