@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.conformance;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -103,5 +104,57 @@ class MixedServersTest {
         exchange(hub, leaf);
         exchange(leaf, hub);
         assertThat(servers).hasSize(2);
+    }
+
+    /** The inboxes are new, so that the requests cross the gateway with mapped reply subjects. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldAnswerAnotherClusterFromALeafNode(boolean isOursTheHub) {
+        String system = "accounts { S {} }, system_account: S\n";
+        TestServer hub = start(
+                isOursTheHub,
+                "H",
+                system + "leafnodes { listen: \"127.0.0.1:-1\" }, gateway { name: GA, listen: \"127.0.0.1:-1\" }");
+        TestServer far = start(
+                false,
+                "B",
+                system + "gateway { name: GB, listen: \"127.0.0.1:-1\", gateways: [{name: GA, url: \"nats://127.0.0.1:"
+                        + hub.gatewayPort() + "\"}] }");
+        TestServer leaf = start(
+                !isOursTheHub, "L", "leafnodes { remotes: [{url: \"nats://127.0.0.1:" + hub.leafNodePort() + "\"}] }");
+
+        exchange(leaf, far);
+        exchange(far, leaf);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldServeImportsOverLeafNodes(boolean isOursTheHub) {
+        TestServer hub = start(isOursTheHub, "H", """
+                leafnodes { listen: "127.0.0.1:-1" }
+                accounts {
+                  A { users: [{user: a, password: p}], exports: [{service: svc}] }
+                  B { users: [{user: b, password: p}], imports: [{service: {account: A, subject: svc}, to: ask}] }
+                }
+                """);
+        String remote = "leafnodes { remotes: [{url: \"nats://%s:p@127.0.0.1:" + hub.leafNodePort() + "\"}] }";
+        try (RawClient service = start(!isOursTheHub, "LA", remote.formatted("a")).connect("\"headers\":true").answeringPings();
+                RawClient caller = start(!isOursTheHub, "LB", remote.formatted("b")).connect().answeringPings();
+                RawClient exporter = hub.connect("\"user\":\"a\",\"pass\":\"p\"").answeringPings();
+                RawClient importer = hub.connect("\"user\":\"b\",\"pass\":\"p\"").answeringPings()) {
+            service.send("SUB svc 1\r\n");
+            caller.send("SUB inbox 2\r\n");
+            awaitLink(exporter, service, "there");
+            awaitLink(importer, caller, "there");
+            awaitLink(caller, importer, "back");
+
+            caller.send("PUB ask inbox 1\r\n?\r\n");
+            String[] request = service.readLine().split(" ", -1);
+            assertThat(request).startsWith("HMSG", "svc");
+            assertThat(new String(service.receive(Integer.parseInt(request[5]) + 2), UTF_8)).contains("\"acc\":\"B\"");
+            service.send("PUB " + request[3] + " 2\r\nok\r\n");
+
+            caller.expect("MSG inbox 2 2\r\nok\r\n");
+        }
     }
 }

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.account.InterestKey;
 import dev.natsbroker.broker.account.InterestListener;
 import dev.natsbroker.broker.account.ShadowLink;
 import dev.natsbroker.broker.cluster.Announcer;
+import dev.natsbroker.broker.cluster.GatewayReplies;
 import dev.natsbroker.broker.cluster.PeerMessages;
 import dev.natsbroker.broker.cluster.RemoteInterest;
 import dev.natsbroker.broker.cluster.SecondChoice;
@@ -52,6 +53,9 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
     /** The cluster of the leaf node; null if the other server is the hub. */
     private final byte @Nullable [] origin;
 
+    /** Null unless the other server is the hub: only that one has gateways to pass requests on from. */
+    private final @Nullable MappedReplies replies;
+
     private final boolean takesHeaders;
     private @Nullable InterestListener listener;
 
@@ -66,6 +70,7 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
         this.mappedSource = source(null);
         this.arrivedQueues = queues;
         this.receivers = link.loop().router().cacheOf(peer.account());
+        this.replies = peer.isHub() ? new MappedReplies(this, link.loop()) : null;
         this.takesHeaders = peer.info().is("headers");
     }
 
@@ -160,11 +165,7 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
         peer.rules().sending(message);
         link.begin(target, batch);
         try {
-            if (takesHeaders) {
-                MESSAGES.append(target, message, queues);
-            } else {
-                MESSAGES.appendWithoutHeaders(target, message, queues);
-            }
+            stage(target, message, queues);
         } catch (OutOfMemoryError e) {
             link.outOfMemory();
             return false;
@@ -172,10 +173,39 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
         return true;
     }
 
+    private void stage(Staging target, Message message, QueueNames queues) {
+        byte[] mapped = replies == null ? null : replies.subjectOf(message);
+        if (mapped == null) {
+            append(target, message, queues);
+            return;
+        }
+        byte[] buffer = message.subjectBuffer();
+        int offset = message.subjectOffset();
+        int length = message.subjectLength();
+        message.reroute(mapped, 0, mapped.length);
+        try {
+            append(target, message, queues);
+        } finally {
+            message.reroute(buffer, offset, length); // for the next receiver
+        }
+    }
+
+    private void append(Staging target, Message message, QueueNames queues) {
+        if (takesHeaders) {
+            MESSAGES.append(target, message, queues);
+        } else {
+            MESSAGES.appendWithoutHeaders(target, message, queues);
+        }
+    }
+
     // ---- from there to here ----
 
     void receive(PeerMessage received, Router router) {
         Message message = received.message();
+        MappedReplies.unmapReply(message, peer.account(), replies == null ? GatewayReplies.Listener.NONE : replies);
+        if (!peer.rules().mayAnswer(message)) {
+            return;
+        }
         source.forGroupsOnly(SecondChoice.isMarked(arrivedQueues) && SecondChoice.isKnownTo(peer.info()));
         Trace trace =
                 Tracing.isAskedFor(message, receivers) ? router.tracing().begin(message, receivers, traced()) : null;

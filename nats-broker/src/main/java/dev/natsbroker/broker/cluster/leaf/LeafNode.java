@@ -155,14 +155,13 @@ abstract class LeafNode implements PeerSession {
         }
         connection.countReceived(received.size());
         Message message = received.message();
+        MappedReplies.unmapSubject(message);
         byte[] buffer = message.subjectBuffer();
         int offset = message.subjectOffset();
         int length = message.subjectLength();
         LeafPeer peer = established.peer();
         if (mayReceive(peer, buffer, offset, length) || peer.rules().takesAsResponse(buffer, offset, length)) {
-            if (peer.rules().mayAnswer(message)) {
-                established.receive(received, connection.loop().router());
-            }
+            established.receive(received, connection.loop().router());
         } else if (!peer.isHub() && buffer[offset] != '$') {
             connection.fail(
                     "Permissions Violation for Publish to "
