@@ -203,7 +203,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
 
     private void handshakeTimeout() {
         if (!isClosing()) {
-            fail(ProtocolError.AUTHENTICATION_TIMEOUT);
+            session.handshakeTimedOut();
         }
     }
 

@@ -18,6 +18,11 @@ public interface PeerSession extends PeerOperations {
         // Only who has connected goes on by itself.
     }
 
+    /** The servers have not got to know each other in time. */
+    default void handshakeTimedOut() {
+        connection().fail(ProtocolError.AUTHENTICATION_TIMEOUT);
+    }
+
     @Override
     default void onPing() {
         connection().send(ControlLines.PONG);

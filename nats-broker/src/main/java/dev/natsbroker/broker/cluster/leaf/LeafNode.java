@@ -104,9 +104,7 @@ abstract class LeafNode implements PeerSession {
                 return;
             }
         } else if (!peer.isHub() && isRefused(peer, interest.subject())) {
-            connection.fail(
-                    "Permissions Violation for Subscription to " + Subjects.quote(subject),
-                    CloseReason.PROTOCOL_VIOLATION);
+            refuse("Permissions Violation for Subscription to " + Subjects.quote(subject), CloseReason.PROTOCOL_VIOLATION);
             return;
         }
         byte[] queue = interest.queue();
@@ -121,11 +119,16 @@ abstract class LeafNode implements PeerSession {
     }
 
     private void loopDetected(LeafPeer peer) {
-        connection.fail(
+        refuse(
                 "Loop detected for leafnode account="
                         + Subjects.quote(peer.account().name()) + ". Delaying attempt to reconnect for 30s",
                 CloseReason.DUPLICATE_ROUTE);
-        postpone(LeafNodes.LOOP_PAUSE_NANOS);
+    }
+
+    /** Ends the connection for a reason that would end the next one, too. */
+    private void refuse(String error, CloseReason reason) {
+        postpone(LeafNodes.LONG_PAUSE_NANOS); // first: the end plans the next attempt
+        connection.fail(error, reason);
     }
 
     /** This server shall not connect again before {@code nanos} have passed. */
@@ -163,7 +166,7 @@ abstract class LeafNode implements PeerSession {
         if (mayReceive(peer, buffer, offset, length) || peer.rules().takesAsResponse(buffer, offset, length)) {
             established.receive(received, connection.loop().router());
         } else if (!peer.isHub() && buffer[offset] != '$') {
-            connection.fail(
+            refuse(
                     "Permissions Violation for Publish to "
                             + Subjects.quote(new String(buffer, offset, length, StandardCharsets.UTF_8)),
                     CloseReason.PROTOCOL_VIOLATION);

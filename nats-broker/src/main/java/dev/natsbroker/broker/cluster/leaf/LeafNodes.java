@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * <p>What is about connecting belongs to one event loop; the rest may be asked by any thread.
  */
 public final class LeafNodes {
-    /** So long after a loop was found nobody connects again. */
-    static final long LOOP_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /** So long nobody connects again after an error that only another configuration mends, such as a loop. */
+    static final long LONG_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** Control lines between servers may be so many times longer than those of clients. */
     private static final int LINE_FACTOR = 16;

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A server that this one has connected to, and signs in at. */
 final class SolicitedLeafNode extends LeafNode {
-    private static final long SAME_CLUSTER_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long OLD_VERSION_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final LeafRemote remote;
@@ -145,15 +144,20 @@ final class SolicitedLeafNode extends LeafNode {
     }
 
     @Override
+    public void handshakeTimedOut() {
+        connection().fail("Stale Leaf Node Connection - Closing", CloseReason.STALE_CONNECTION);
+    }
+
+    @Override
     public void onError(byte[] bytes, int offset, int length) {
         super.onError(bytes, offset, length);
         String text = new String(bytes, offset, length, StandardCharsets.UTF_8);
         if (text.contains("remote leafnode has same cluster name")) {
-            postpone(SAME_CLUSTER_PAUSE_NANOS);
+            postpone(LeafNodes.LONG_PAUSE_NANOS);
         } else if (text.contains("minimum version required")) {
             postpone(OLD_VERSION_PAUSE_NANOS);
         } else if (text.contains("Loop detected")) {
-            postpone(LeafNodes.LOOP_PAUSE_NANOS);
+            postpone(LeafNodes.LONG_PAUSE_NANOS);
             connection().close(CloseReason.DUPLICATE_ROUTE);
         }
     }
