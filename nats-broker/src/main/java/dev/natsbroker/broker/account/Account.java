@@ -20,6 +20,7 @@ public final class Account {
     private final Interest interest = new Interest();
     private final AtomicInteger connections = new AtomicInteger();
     private final RemoteConnections elsewhere = new RemoteConnections();
+    private final LeafNodeCount leafNodes = new LeafNodeCount();
     private volatile AccountLimits limits = AccountLimits.NONE;
     private volatile @Nullable MappingTable mappings;
     private volatile @Nullable TraceOptions tracing;
@@ -102,6 +103,11 @@ public final class Account {
     /** The clients of the account on other servers: the limit holds for all together. */
     public RemoteConnections elsewhere() {
         return elsewhere;
+    }
+
+    /** The leaf node connections of the account. */
+    public LeafNodeCount leafNodes() {
+        return leafNodes;
     }
 
     /** The number of clients. */

@@ -16,6 +16,7 @@ public final class Accounts {
     private final Map<String, Account> removed = new ConcurrentHashMap<>();
 
     private final List<Consumer<Account>> listeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<Account>> leafNodeListeners = new CopyOnWriteArrayList<>();
     private final Account defaultAccount;
     private final @Nullable Account systemAccount;
 
@@ -47,6 +48,16 @@ public final class Accounts {
     /** Calls {@code listener} for each account that is added from now on, at least once. */
     public void watch(Consumer<Account> listener) {
         listeners.add(listener);
+    }
+
+    /** Calls {@code listener}, on any thread, for each account that has got or lost a leaf node connection. */
+    public void watchLeafNodes(Consumer<Account> listener) {
+        leafNodeListeners.add(listener);
+    }
+
+    /** {@code account} has got or lost a leaf node connection. */
+    public void leafNodesChanged(Account account) {
+        leafNodeListeners.forEach(listener -> listener.accept(account));
     }
 
     /** The account with this name, or null. */

@@ -187,7 +187,8 @@ public final class Clients {
         return log;
     }
 
-    BrokerClock clock() {
+    /** The broker's clock. */
+    public BrokerClock clock() {
         return clock;
     }
 

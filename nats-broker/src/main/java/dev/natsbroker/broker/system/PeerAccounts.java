@@ -6,6 +6,7 @@ import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.runtime.BrokerClock;
 import java.nio.charset.StandardCharsets;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -23,9 +24,11 @@ final class PeerAccounts implements LaneReceiver {
 
     private final Accounts accounts;
     private final String ownId;
+    private final BrokerClock clock;
 
     /** @param ownId the id of this server, whose events are no news */
-    PeerAccounts(Accounts accounts, String ownId) {
+    PeerAccounts(Accounts accounts, String ownId, BrokerClock clock) {
+        this.clock = clock;
         this.accounts = accounts;
         this.ownId = ownId;
     }
@@ -54,9 +57,11 @@ final class PeerAccounts implements LaneReceiver {
             Account account = accounts.find(event.path("acc").asString(""));
             if (account != null) {
                 account.elsewhere().set(server, event.path("conns").asInt(0));
+                account.leafNodes().reported(server, event.path("leafnodes").asInt(0), clock.nanoTime());
             }
         } else {
             accounts.all().forEach(account -> account.elsewhere().set(server, 0));
+            accounts.all().forEach(account -> account.leafNodes().reported(server, 0, clock.nanoTime()));
         }
     }
 }

@@ -72,6 +72,7 @@ final class SystemEvents implements ClientWatcher {
 
     void follow() {
         system.interest().follow(EventInterest::isForEvents, interest);
+        events.view().accounts().watchLeafNodes(this::leafNodesChanged);
     }
 
     // ---- clients ----
@@ -181,6 +182,12 @@ final class SystemEvents implements ClientWatcher {
 
     // ---- accounts ----
 
+    private void leafNodesChanged(Account account) {
+        if (interest.isPresent() && !account.name().equals(Account.DEFAULT_NAME)) {
+            lane.execute(() -> changed(account.name()));
+        }
+    }
+
     /** Many clients may come at once: an account is reported after a moment, for all of them. */
     private void changed(String account) {
         if (changed.isEmpty()) {
@@ -225,7 +232,7 @@ final class SystemEvents implements ClientWatcher {
         if (beats % BEATS_PER_ROUND == 0) {
             events.view().accounts().all().stream()
                     .filter(account ->
-                            account.connections() > 0 && !account.name().equals(Account.DEFAULT_NAME))
+                            account.connections() + account.leafNodes().here() > 0 && !account.name().equals(Account.DEFAULT_NAME))
                     .forEach(account -> changed(account.name()));
         }
         lane.timers().after(BEAT_NANOS, this::beat);

@@ -127,7 +127,7 @@ public final class SystemServices {
         }
         Account system = view.accounts().systemAccount();
         if (system != null && view.options().cluster().enabled()) {
-            PeerAccounts peers = new PeerAccounts(view.accounts(), view.serverId());
+            PeerAccounts peers = new PeerAccounts(view.accounts(), view.serverId(), view.clients().clock());
             peers.follow(system, ways.intake().sinkOf(peers));
         }
         ResolverOptions resolver = view.options().authorization().operator().resolver();

@@ -149,8 +149,7 @@ final class AcceptedLeafNode extends LeafNode {
             connection().flush();
             return;
         }
-        int max = account.limits().maxLeafNodes();
-        if (max >= 0 && nodes().countOf(account) >= max) {
+        if (!nodes().tryCount(account, account.limits().maxLeafNodes())) {
             connection()
                     .fail(
                             "maximum account active leafnode connections exceeded",

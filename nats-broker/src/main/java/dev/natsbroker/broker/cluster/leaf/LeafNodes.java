@@ -198,12 +198,14 @@ public final class LeafNodes {
                 .with("protocol", settings.info().number("proto"));
     }
 
-    /** How many leaf nodes extend {@code account}. */
-    int countOf(Account account) {
-        return (int) open.stream()
-                .map(LeafNode::peer)
-                .filter(peer -> peer != null && peer.account() == account)
-                .count();
+    /**
+     * Counts one more connection of {@code account}, which has to be established then.
+     *
+     * @param max how many all servers together may have; negative for no limit
+     * @return whether there was room
+     */
+    boolean tryCount(Account account, int max) {
+        return account.leafNodes().tryAdd(max, clock().nanoTime());
     }
 
     // ---- connections that come and go ----
@@ -249,6 +251,7 @@ public final class LeafNodes {
                     }));
         }
         open.add(node);
+        accounts.leafNodesChanged(peer.account());
         host.log()
                 .info(node.connection().label() + "Leafnode connection " + (peer.isHub() ? "to hub" : "from") + " "
                         + Subjects.quote(peer.name()) + " for account " + peer.account().name());
@@ -262,7 +265,11 @@ public final class LeafNodes {
     }
 
     void ended(LeafNode node) {
-        open.remove(node);
+        LeafPeer peer = node.peer();
+        if (open.remove(node) && peer != null) {
+            peer.account().leafNodes().remove();
+            accounts.leafNodesChanged(peer.account());
+        }
         if (node instanceof SolicitedLeafNode solicited && !isStopped) {
             owner.run(() -> solicited.remote().connected(false));
         }

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /** A server that this one has connected to, and signs in at. */
 final class SolicitedLeafNode extends LeafNode {
     private static final long OLD_VERSION_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** The account's limit keeps out those who connect, not what this server's own configuration asks for. */
+    private static final int NO_LIMIT = -1;
 
     private final LeafRemote remote;
     /** The first INFO of the other server; null before it has come. */
@@ -118,7 +120,7 @@ final class SolicitedLeafNode extends LeafNode {
         }
         connection().send(connect.line("CONNECT"));
         connection().flush();
-        if (!said.is("info_on_connect")) {
+        if (!said.is("info_on_connect") && !isClosing()) {
             bound(said);
         }
     }
@@ -133,6 +135,7 @@ final class SolicitedLeafNode extends LeafNode {
         LeafRemoteOptions options = remote.options();
         SubjectRules out = LeafRules.with(said.rules("export"), options.denyExports());
         SubjectRules in = LeafRules.with(said.rules("import"), options.denyImports());
+        nodes().tryCount(remote.account(), NO_LIMIT);
         establish(new LeafPeer(
                 said,
                 origin,

@@ -63,7 +63,7 @@ public final class AccountzSource {
                 claims.isExpiredAt(now),
                 true,
                 hasJetStream(account),
-                0,
+                account.leafNodes().here(),
                 account.connections(),
                 account.interest().size(),
                 mappings(mappingsOf(account.name(), view.options())),

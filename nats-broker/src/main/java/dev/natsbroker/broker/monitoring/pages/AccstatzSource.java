@@ -47,7 +47,7 @@ public final class AccstatzSource {
         List<String> wanted = List.of(names.split(","));
         Map<String, Sums> byAccount = sums();
         List<Accstatz.Entry> entries = view.accounts().all().stream()
-                .filter(account -> unused || account.connections() > 0)
+                .filter(account -> unused || account.connections() + account.leafNodes().here() > 0)
                 .filter(account -> names.isEmpty() || wanted.contains(account.name()))
                 .sorted(Comparator.comparing(Account::name))
                 .map(account -> entry(account, byAccount.getOrDefault(account.name(), new Sums())))
@@ -84,8 +84,8 @@ public final class AccstatzSource {
                 account.name(),
                 account.name(),
                 account.connections(),
-                0,
-                account.connections(),
+                account.leafNodes().here(),
+                account.connections() + account.leafNodes().here(),
                 account.interest().size(),
                 Accstatz.Data.ofClients(sums.outMessages, sums.outBytes),
                 Accstatz.Data.ofClients(sums.inMessages, sums.inBytes),
