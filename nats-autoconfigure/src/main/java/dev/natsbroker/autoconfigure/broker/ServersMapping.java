@@ -84,7 +84,7 @@ final class ServersMapping {
             throw problem(path, "there is none; use nats-leaf://host:port");
         }
         return LeafRemoteOptions.builder(urls(path, remote.urls()).stream()
-                        .map(url -> leafUrl(path, url))
+                        .map(ServersMapping::leafUrl)
                         .toList())
                 .account(textOrNull(remote.account()))
                 .credentials(remote.credentials())
@@ -100,14 +100,16 @@ final class ServersMapping {
                 .build();
     }
 
-    private static ServerUrl leafUrl(String path, ServerUrl url) {
-        if (url.scheme().startsWith("ws")) {
-            throw problem(
-                    path, url + " is for WebSocket, by which leaf nodes do not connect; use nats-leaf://host:port");
+    private static ServerUrl leafUrl(ServerUrl url) {
+        if (url.port() != 0) {
+            return url;
         }
-        return url.port() == 0
-                ? new ServerUrl(url.scheme(), url.host(), LeafNodeOptions.DEFAULT_PORT, url.login(), url.path())
-                : url;
+        int port = switch (url.scheme()) {
+            case "ws" -> 80;
+            case "wss" -> 443;
+            default -> LeafNodeOptions.DEFAULT_PORT;
+        };
+        return new ServerUrl(url.scheme(), url.host(), port, url.login(), url.path());
     }
 
     /** As in a file, all servers have to show a certificate. */

@@ -128,6 +128,16 @@ class ServersMappingTest {
     }
 
     @Test
+    void shouldMapRemotesThatAreReachedByWebSocket() {
+        BrokerOptions options =
+                bind("leaf-nodes.remotes[0].urls=ws://hub.example", "leaf-nodes.remotes[1].urls=wss://hub.example/nats");
+
+        assertThat(options.leafNodes()).isEqualTo(read("""
+                leafnodes { remotes: [ { url: "ws://hub.example" }, { url: "wss://hub.example/nats" } ] }
+                """).leafNodes());
+    }
+
+    @Test
     void shouldMapGateways() {
         BrokerOptions options = bind(
                 "gateway.name=east",
@@ -163,8 +173,7 @@ class ServersMappingTest {
                 "cluster.routes=nats://u:s3cret@ | nats.broker.cluster.routes: '' has no host",
                 "cluster.password=s3cret | nats.broker.cluster.password: there is no user beside it",
                 "cluster.port=70000 | cluster port 70000 is out of range",
-                "leaf-nodes.remotes[0].account=A | nats.broker.leaf-nodes.remotes.urls: there is none",
-                "leaf-nodes.remotes[0].urls=ws://hub.example:80 | ws://hub.example:80 is for WebSocket"
+                "leaf-nodes.remotes[0].account=A | nats.broker.leaf-nodes.remotes.urls: there is none"
             })
     void shouldNameWhatIsWrong(String property, String problem) {
         assertThatThrownBy(() -> bind(property))
