@@ -129,8 +129,8 @@ class ServersMappingTest {
 
     @Test
     void shouldMapRemotesThatAreReachedByWebSocket() {
-        BrokerOptions options =
-                bind("leaf-nodes.remotes[0].urls=ws://hub.example", "leaf-nodes.remotes[1].urls=wss://hub.example/nats");
+        BrokerOptions options = bind(
+                "leaf-nodes.remotes[0].urls=ws://hub.example", "leaf-nodes.remotes[1].urls=wss://hub.example/nats");
 
         assertThat(options.leafNodes()).isEqualTo(read("""
                 leafnodes { remotes: [ { url: "ws://hub.example" }, { url: "wss://hub.example/nats" } ] }

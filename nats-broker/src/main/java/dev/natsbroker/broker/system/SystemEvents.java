@@ -232,7 +232,8 @@ final class SystemEvents implements ClientWatcher {
         if (beats % BEATS_PER_ROUND == 0) {
             events.view().accounts().all().stream()
                     .filter(account ->
-                            account.connections() + account.leafNodes().here() > 0 && !account.name().equals(Account.DEFAULT_NAME))
+                            account.connections() + account.leafNodes().here() > 0
+                                    && !account.name().equals(Account.DEFAULT_NAME))
                     .forEach(account -> changed(account.name()));
         }
         lane.timers().after(BEAT_NANOS, this::beat);

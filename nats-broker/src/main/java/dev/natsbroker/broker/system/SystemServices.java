@@ -127,7 +127,8 @@ public final class SystemServices {
         }
         Account system = view.accounts().systemAccount();
         if (system != null && view.options().cluster().enabled()) {
-            PeerAccounts peers = new PeerAccounts(view.accounts(), view.serverId(), view.clients().clock());
+            PeerAccounts peers = new PeerAccounts(
+                    view.accounts(), view.serverId(), view.clients().clock());
             peers.follow(system, ways.intake().sinkOf(peers));
         }
         ResolverOptions resolver = view.options().authorization().operator().resolver();

@@ -76,9 +76,12 @@ class LeafLimitTest {
 
     /** A server reports only once it knows that another one listens. */
     private static void awaitListener(NatsBroker server) {
-        Await.until("interest in the reports", () -> LinkedServers.linksOf(server).routes(true).stream()
-                .flatMap(route -> route.connection().subscriptions().stream())
-                .anyMatch(subscription -> subscription.subject().endsWith(".CONNS") && subscription.subject().startsWith("$SYS.SERVER.")));
+        Await.until(
+                "interest in the reports",
+                () -> LinkedServers.linksOf(server).routes(true).stream()
+                        .flatMap(route -> route.connection().subscriptions().stream())
+                        .anyMatch(subscription -> subscription.subject().endsWith(".CONNS")
+                                && subscription.subject().startsWith("$SYS.SERVER.")));
     }
 
     @Test

@@ -185,7 +185,8 @@ class LeafRemotesTest {
         Path certificate = TlsFiles.path("peer.pem");
         Path key = TlsFiles.path("peer-key.pem");
         NatsBroker first = servers.start("H1", conf.formatted("127.0.0.1", certificate, key, ""));
-        NatsBroker second = servers.start("H2", conf.formatted("127.0.0.2", certificate, key, "'" + first.clusterUri() + "'"));
+        NatsBroker second =
+                servers.start("H2", conf.formatted("127.0.0.2", certificate, key, "'" + first.clusterUri() + "'"));
         servers.start("L", """
                 leafnodes {
                   reconnect: "20ms"
@@ -211,7 +212,8 @@ class LeafRemotesTest {
                 "L",
                 "leafnodes { reconnect: \"20ms\", authorization { timeout: 3600 }, remotes: [{ url: \""
                         + first.webSocketUri() + "\" }] }");
-        servers.awaitLog("may also connect to 127.0.0.1:" + Objects.requireNonNull(second.webSocketUri()).getPort());
+        servers.awaitLog("may also connect to 127.0.0.1:"
+                + Objects.requireNonNull(second.webSocketUri()).getPort());
 
         first.stop();
 

@@ -32,14 +32,20 @@ class LeafDiscoveryTest {
                         "websocket { listen: \"127.0.0.1:-1\", no_tls: true }");
                 LeafPeer leaf = LeafPeer.join(server, "L", "");
                 RoutePeer route = RoutePeer.join(
-                        server, "B", ",\"leafnode_urls\":[\"b.example:7422\"],\"ws_connect_urls\":[\"b.example:443\"]")) {
+                        server,
+                        "B",
+                        ",\"leafnode_urls\":[\"b.example:7422\"],\"ws_connect_urls\":[\"b.example:443\"]")) {
             route.sync();
 
-            Await.until("INFO with both addresses", () -> leaf.linesUntilPong().stream()
-                    .anyMatch(line -> line.contains("b.example:7422") && line.contains("b.example:443")));
+            Await.until(
+                    "INFO with both addresses",
+                    () -> leaf.linesUntilPong().stream()
+                            .anyMatch(line -> line.contains("b.example:7422") && line.contains("b.example:443")));
 
             try (LeafPeer later = LeafPeer.open(server)) {
-                assertThat(later.info().path("ws_connect_urls")).extracting(JsonNode::asString).contains("b.example:443");
+                assertThat(later.info().path("ws_connect_urls"))
+                        .extracting(JsonNode::asString)
+                        .contains("b.example:443");
             }
         }
     }
@@ -75,7 +81,8 @@ class LeafDiscoveryTest {
     void shouldLearnNothingFromAPortOfAnotherKind() {
         try (TestServer server = startLeafNode("")) {
             try (RawClient route = first.accept()) {
-                route.send("INFO {\"leafnode_urls\":[\"" + second.address() + "\"]}\r\n").drainUntilClosed();
+                route.send("INFO {\"leafnode_urls\":[\"" + second.address() + "\"]}\r\n")
+                        .drainUntilClosed();
             }
 
             server.advance(Duration.ofSeconds(2));

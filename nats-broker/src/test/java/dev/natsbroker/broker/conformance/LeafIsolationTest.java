@@ -68,7 +68,9 @@ class LeafIsolationTest {
     void shouldAskItsHubForIsolation() {
         try (TestServer server = start("", "request_isolation: true");
                 LeafPeer hub = port.greet("")) {
-            assertThat(hub.info().path("isolate").asBoolean()).as("at port %d", server.port()).isTrue();
+            assertThat(hub.info().path("isolate").asBoolean())
+                    .as("at port %d", server.port())
+                    .isTrue();
         }
     }
 }

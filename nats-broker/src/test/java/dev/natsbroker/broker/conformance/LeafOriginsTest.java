@@ -45,12 +45,19 @@ class LeafOriginsTest {
     @Test
     void shouldRefuseANameThatWouldFillTheLinesOfRoutes() {
         try (LeafPeer leaf = LeafPeer.open(server).sendConnect("L", ",\"cluster\":\"" + "x".repeat(257) + "\"")) {
-            assertThat(leaf.readUntilClosed()).isEqualTo("-ERR 'cluster name cannot be longer than 256 characters'\r\n");
+            assertThat(leaf.readUntilClosed())
+                    .isEqualTo("-ERR 'cluster name cannot be longer than 256 characters'\r\n");
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"\"cluster\":\"a\\tSYS\"", "\"cluster\":\"a\\nb\"", "\"server_name\":\"a b\"", "\"server_name\":\"\""})
+    @ValueSource(
+            strings = {
+                "\"cluster\":\"a\\tSYS\"",
+                "\"cluster\":\"a\\nb\"",
+                "\"server_name\":\"a b\"",
+                "\"server_name\":\"\""
+            })
     void shouldRefuseAServerThatItHasConnectedTo(String field) {
         try (LeafPeer other = hub.greet("")) {
             other.send(hub.admission("," + field));

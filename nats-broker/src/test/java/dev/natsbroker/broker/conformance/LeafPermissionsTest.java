@@ -84,7 +84,8 @@ class LeafPermissionsTest {
 
     private static void assertMayNotPublish(LeafPeer leaf, String subject) {
         leaf.send("LMSG " + subject + " 0\r\n\r\n");
-        assertThat(leaf.readUntilClosed()).endsWith("-ERR 'Permissions Violation for Publish to \"" + subject + "\"'\r\n");
+        assertThat(leaf.readUntilClosed())
+                .endsWith("-ERR 'Permissions Violation for Publish to \"" + subject + "\"'\r\n");
     }
 
     @Test

@@ -20,7 +20,8 @@ class LeafPortTest {
     private final RawClient client = server.connect("\"headers\":true").answeringPings();
 
     @ParameterizedTest
-    @ValueSource(strings = {"GET / HTTP/1.1\r\n\r\n", "SSH-2.0-OpenSSH_9.6\r\n", "\u0016\u0003\u0001\r\n", "RS+ $G foo\r\n"})
+    @ValueSource(
+            strings = {"GET / HTTP/1.1\r\n\r\n", "SSH-2.0-OpenSSH_9.6\r\n", "\u0016\u0003\u0001\r\n", "RS+ $G foo\r\n"})
     void shouldTurnAwayOtherProtocols(String first) {
         try (LeafPeer stranger = LeafPeer.open(server).send(first)) {
             assertThat(stranger.readUntilClosed()).isEqualTo("-ERR 'Authorization Violation'\r\n");
@@ -83,7 +84,9 @@ class LeafPortTest {
 
             client.send("UNSUB 1\r\nPUB work 1\r\nx\r\n").expectSilenceUntilPong();
 
-            assertThat(leaf.linesUntilPong()).filteredOn(line -> line.startsWith("LMSG")).containsExactly("LMSG work | g 1");
+            assertThat(leaf.linesUntilPong())
+                    .filteredOn(line -> line.startsWith("LMSG"))
+                    .containsExactly("LMSG work | g 1");
         }
     }
 
@@ -96,7 +99,9 @@ class LeafPortTest {
 
             client.send("PUB work 0\r\n\r\n".repeat(20)).expectSilenceUntilPong();
 
-            assertThat(route.linesUntilPong()).filteredOn("RMSG $G work | g 0"::equals).hasSize(20);
+            assertThat(route.linesUntilPong())
+                    .filteredOn("RMSG $G work | g 0"::equals)
+                    .hasSize(20);
             assertThat(leaf.linesUntilPong()).noneMatch(line -> line.startsWith("LMSG"));
         }
     }

@@ -41,7 +41,9 @@ class LeafRemoteWireTest {
                 RawClient other = port.accept()) {
             other.send(port.info(field));
 
-            assertThat(other.readUntilClosed()).as("from port %d", server.port()).doesNotContain("CONNECT");
+            assertThat(other.readUntilClosed())
+                    .as("from port %d", server.port())
+                    .doesNotContain("CONNECT");
         }
     }
 
@@ -82,11 +84,13 @@ class LeafRemoteWireTest {
     @Test
     void shouldKeepToThePermissionsThatTheHubHasSent() {
         try (TestServer server = start("", "");
-                LeafPeer hub = port.admit(",\"import\":{\"allow\":[\"down.\\u003e\",\"work g\"]},\"export\":{\"allow\":[\"up\"]}");
+                LeafPeer hub = port.admit(
+                        ",\"import\":{\"allow\":[\"down.\\u003e\",\"work g\"]},\"export\":{\"allow\":[\"up\"]}");
                 RawClient client = server.connect("\"echo\":false")) {
             hub.send("LS+ >\r\n").sync();
 
-            client.send("SUB other 1\r\nSUB *.a 2\r\nPUB secret 0\r\n\r\nPUB up 0\r\n\r\n").expectSilenceUntilPong();
+            client.send("SUB other 1\r\nSUB *.a 2\r\nPUB secret 0\r\n\r\nPUB up 0\r\n\r\n")
+                    .expectSilenceUntilPong();
             hub.expectUntilPong("LS+ *.a", "LMSG up 0", "");
 
             hub.send("LMSG other 0\r\n\r\nLMSG down.a 0\r\n\r\n");

@@ -138,10 +138,16 @@ class MixedServersTest {
                 }
                 """);
         String remote = "leafnodes { remotes: [{url: \"nats://%s:p@127.0.0.1:" + hub.leafNodePort() + "\"}] }";
-        try (RawClient service = start(!isOursTheHub, "LA", remote.formatted("a")).connect("\"headers\":true").answeringPings();
-                RawClient caller = start(!isOursTheHub, "LB", remote.formatted("b")).connect().answeringPings();
-                RawClient exporter = hub.connect("\"user\":\"a\",\"pass\":\"p\"").answeringPings();
-                RawClient importer = hub.connect("\"user\":\"b\",\"pass\":\"p\"").answeringPings()) {
+        try (RawClient service = start(!isOursTheHub, "LA", remote.formatted("a"))
+                        .connect("\"headers\":true")
+                        .answeringPings();
+                RawClient caller = start(!isOursTheHub, "LB", remote.formatted("b"))
+                        .connect()
+                        .answeringPings();
+                RawClient exporter =
+                        hub.connect("\"user\":\"a\",\"pass\":\"p\"").answeringPings();
+                RawClient importer =
+                        hub.connect("\"user\":\"b\",\"pass\":\"p\"").answeringPings()) {
             service.send("SUB svc 1\r\n");
             caller.send("SUB inbox 2\r\n");
             awaitLink(exporter, service, "there");
@@ -151,7 +157,8 @@ class MixedServersTest {
             caller.send("PUB ask inbox 1\r\n?\r\n");
             String[] request = service.readLine().split(" ", -1);
             assertThat(request).startsWith("HMSG", "svc");
-            assertThat(new String(service.receive(Integer.parseInt(request[5]) + 2), UTF_8)).contains("\"acc\":\"B\"");
+            assertThat(new String(service.receive(Integer.parseInt(request[5]) + 2), UTF_8))
+                    .contains("\"acc\":\"B\"");
             service.send("PUB " + request[3] + " 2\r\nok\r\n");
 
             caller.expect("MSG inbox 2 2\r\nok\r\n");

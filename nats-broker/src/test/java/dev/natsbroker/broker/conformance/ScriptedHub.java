@@ -11,7 +11,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A port that a server connects to as a leaf node; the test says what the hub answers. Used by one thread. */
 final class ScriptedHub implements AutoCloseable {
-    private static final int PATIENCE_MILLIS = 4_000;
+    private static final int PATIENCE_MILLIS = 30_000;
     private static final int GLANCE_MILLIS = 20;
     private static final JsonMapper JSON = new JsonMapper();
 

@@ -276,7 +276,8 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
             return shadow.takesFrom(source, false);
         }
         if (peer.isHub()) {
-            return !(subscription.sink() instanceof LinkSink) || subscription.sink().isAnnounced();
+            return !(subscription.sink() instanceof LinkSink)
+                    || subscription.sink().isAnnounced();
         }
         return subscription.origin() == null || !Arrays.equals(subscription.origin(), origin);
     }

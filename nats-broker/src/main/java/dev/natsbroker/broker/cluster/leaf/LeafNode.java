@@ -104,7 +104,9 @@ abstract class LeafNode implements PeerSession {
                 return;
             }
         } else if (!peer.isHub() && isRefused(peer, interest.subject())) {
-            refuse("Permissions Violation for Subscription to " + Subjects.quote(subject), CloseReason.PROTOCOL_VIOLATION);
+            refuse(
+                    "Permissions Violation for Subscription to " + Subjects.quote(subject),
+                    CloseReason.PROTOCOL_VIOLATION);
             return;
         }
         byte[] queue = interest.queue();

@@ -254,7 +254,8 @@ public final class LeafNodes {
         accounts.leafNodesChanged(peer.account());
         host.log()
                 .info(node.connection().label() + "Leafnode connection " + (peer.isHub() ? "to hub" : "from") + " "
-                        + Subjects.quote(peer.name()) + " for account " + peer.account().name());
+                        + Subjects.quote(peer.name()) + " for account "
+                        + peer.account().name());
         if (isStopped) {
             node.connection().requestClose(CloseReason.SERVER_SHUTDOWN);
         }

@@ -69,8 +69,8 @@ final class LeafRules {
     boolean mayServe(byte[] subject, byte[] queue) {
         return deniedGroups.isEmpty()
                 || deniedGroups.stream()
-                        .noneMatch(entry -> Subjects.collides(entry[0], text(subject))
-                                && Subjects.matches(entry[1], text(queue)));
+                        .noneMatch(entry ->
+                                Subjects.collides(entry[0], text(subject)) && Subjects.matches(entry[1], text(queue)));
     }
 
     private static String text(byte[] bytes) {

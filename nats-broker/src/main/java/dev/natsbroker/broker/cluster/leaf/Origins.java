@@ -28,6 +28,8 @@ final class Origins {
         if (origin.chars().anyMatch(Character::isWhitespace)) {
             return "cluster name cannot contain spaces";
         }
-        return origin.chars().anyMatch(Character::isISOControl) ? "cluster name cannot contain control characters" : null;
+        return origin.chars().anyMatch(Character::isISOControl)
+                ? "cluster name cannot contain control characters"
+                : null;
     }
 }

@@ -47,7 +47,8 @@ public final class AccstatzSource {
         List<String> wanted = List.of(names.split(","));
         Map<String, Sums> byAccount = sums();
         List<Accstatz.Entry> entries = view.accounts().all().stream()
-                .filter(account -> unused || account.connections() + account.leafNodes().here() > 0)
+                .filter(account ->
+                        unused || account.connections() + account.leafNodes().here() > 0)
                 .filter(account -> names.isEmpty() || wanted.contains(account.name()))
                 .sorted(Comparator.comparing(Account::name))
                 .map(account -> entry(account, byAccount.getOrDefault(account.name(), new Sums())))
