@@ -291,9 +291,12 @@ public final class LeafNodes {
         owner.run(() -> configured.forEach(remote -> remote.dialer().start(0)));
     }
 
-    /** Tells leaf nodes where the other servers of the cluster accept them. On the owner. */
+    /**
+     * Tells leaf nodes where the other servers of the cluster accept them. On the owner. A server that stops loses its routes, and keeps that
+     * to itself: a leaf node that is just signing in needs those addresses next.
+     */
     public void advertise(List<String> addresses) {
-        if (!addresses.equals(urlsOfOthers)) {
+        if (!isStopped && !addresses.equals(urlsOfOthers)) {
             urlsOfOthers = addresses;
             forEachAccepted(AcceptedLeafNode::sendInfo);
         }
@@ -301,7 +304,7 @@ public final class LeafNodes {
 
     /** The same for leaf nodes that connect by WebSocket. On the owner. */
     public void advertiseWebSockets(List<String> addresses) {
-        if (!addresses.equals(webSocketUrlsOfOthers)) {
+        if (!isStopped && !addresses.equals(webSocketUrlsOfOthers)) {
             webSocketUrlsOfOthers = addresses;
             forEachAccepted(AcceptedLeafNode::sendInfo);
         }
