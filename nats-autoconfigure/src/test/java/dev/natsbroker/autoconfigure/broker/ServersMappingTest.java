@@ -102,6 +102,7 @@ class ServersMappingTest {
                 "leaf-nodes.remotes[0].deny-exports=d",
                 "leaf-nodes.remotes[0].no-randomize=true",
                 "leaf-nodes.remotes[0].isolate-leafnode-interest=true",
+                "leaf-nodes.remotes[0].request-isolation=true",
                 "leaf-nodes.remotes[0].ignore-discovered-servers=true");
 
         assertThat(options.leafNodes())
@@ -119,10 +120,21 @@ class ServersMappingTest {
                             urls: [ "nats-leaf://hub.example", "nats-leaf://hub2.example:7500" ]
                             account: SHOP, nkey: SEED, hub: true, deny_imports: c, deny_exports: d
                             no_randomize: true, isolate_leafnode_interest: true, ignore_discovered_servers: true
+                            request_isolation: true
                           } ]
                         }
                         """.replace("SEED", SEED)).leafNodes());
         assertThat(options.toString()).doesNotContain("s3cret", SEED);
+    }
+
+    @Test
+    void shouldMapRemotesThatAreReachedByWebSocket() {
+        BrokerOptions options = bind(
+                "leaf-nodes.remotes[0].urls=ws://hub.example", "leaf-nodes.remotes[1].urls=wss://hub.example/nats");
+
+        assertThat(options.leafNodes()).isEqualTo(read("""
+                leafnodes { remotes: [ { url: "ws://hub.example" }, { url: "wss://hub.example/nats" } ] }
+                """).leafNodes());
     }
 
     @Test
@@ -161,8 +173,7 @@ class ServersMappingTest {
                 "cluster.routes=nats://u:s3cret@ | nats.broker.cluster.routes: '' has no host",
                 "cluster.password=s3cret | nats.broker.cluster.password: there is no user beside it",
                 "cluster.port=70000 | cluster port 70000 is out of range",
-                "leaf-nodes.remotes[0].account=A | nats.broker.leaf-nodes.remotes.urls: there is none",
-                "leaf-nodes.remotes[0].urls=ws://hub.example:80 | ws://hub.example:80 is for WebSocket"
+                "leaf-nodes.remotes[0].account=A | nats.broker.leaf-nodes.remotes.urls: there is none"
             })
     void shouldNameWhatIsWrong(String property, String problem) {
         assertThatThrownBy(() -> bind(property))

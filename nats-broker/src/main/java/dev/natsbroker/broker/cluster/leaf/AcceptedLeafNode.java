@@ -5,11 +5,13 @@ import dev.natsbroker.broker.auth.AuthResult;
 import dev.natsbroker.broker.auth.ClientDetails;
 import dev.natsbroker.broker.auth.Credentials;
 import dev.natsbroker.broker.auth.Permissions;
+import dev.natsbroker.broker.auth.ResponsePermits;
 import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.config.PermissionOptions;
+import dev.natsbroker.broker.config.ResponseOptions;
 import dev.natsbroker.broker.config.SubjectRules;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.protocol.CloseReason;
@@ -64,6 +66,10 @@ final class AcceptedLeafNode extends LeafNode {
 
     @Override
     public void onConnect(byte[] bytes, int offset, int length) {
+        if (hasConnected) {
+            onMalformed("CONNECT from a leaf node that has signed in already");
+            return;
+        }
         PeerInfo said = read("CONNECT", bytes, offset, length);
         if (said == null) {
             return;
@@ -79,10 +85,12 @@ final class AcceptedLeafNode extends LeafNode {
         if (!said.text("lang").isEmpty()) {
             return "attempted to connect to leaf node port";
         }
-        if (said.cluster().indexOf(' ') >= 0) {
-            return "cluster name cannot contain spaces";
+        String origin = Origins.of(said);
+        String ofOrigin = Origins.refusalOf(origin);
+        if (ofOrigin != null) {
+            return ofOrigin;
         }
-        if (nodes().isOwnCluster(said.cluster())) {
+        if (nodes().isOwnCluster(origin)) {
             return "remote leafnode has same cluster name";
         }
         String minimum = nodes().options().minVersion();
@@ -141,8 +149,7 @@ final class AcceptedLeafNode extends LeafNode {
             connection().flush();
             return;
         }
-        int max = account.limits().maxLeafNodes();
-        if (max >= 0 && nodes().countOf(account) >= max) {
+        if (!nodes().tryCount(account, account.limits().maxLeafNodes())) {
             connection()
                     .fail(
                             "maximum account active leafnode connections exceeded",
@@ -163,15 +170,20 @@ final class AcceptedLeafNode extends LeafNode {
                         .line("INFO"));
         establish(new LeafPeer(
                 said,
-                said.cluster().isEmpty() ? said.text("name") : said.cluster(),
+                Origins.of(said),
                 account,
                 said.text("remote_account"),
                 said.is("is_hub"),
                 nodes().options().isolates() || said.is("isolate"),
-                new LeafRules(wanted, allowed.publish(), account.isSystem())));
+                new LeafRules(wanted, allowed.publish(), permitsOf(granted), account.isSystem(), said.is("is_hub"))));
         login = new LeafLogin(connection(), nodes(), user);
         checkLogin();
         connection().resumeDecoding();
+    }
+
+    private @Nullable ResponsePermits permitsOf(@Nullable Permissions granted) {
+        ResponseOptions responses = granted == null ? null : granted.responses();
+        return responses == null ? null : new ResponsePermits(responses, nodes().clock()::nanoTime);
     }
 
     /** Ends the connection unless its user may still be in. */

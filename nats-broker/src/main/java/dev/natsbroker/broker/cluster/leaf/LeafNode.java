@@ -104,12 +104,15 @@ abstract class LeafNode implements PeerSession {
                 return;
             }
         } else if (!peer.isHub() && isRefused(peer, interest.subject())) {
-            connection.fail(
+            refuse(
                     "Permissions Violation for Subscription to " + Subjects.quote(subject),
                     CloseReason.PROTOCOL_VIOLATION);
             return;
         }
-        established.set(interest);
+        byte[] queue = interest.queue();
+        if (queue == null || peer.rules().mayServe(interest.subject(), queue)) {
+            established.set(interest);
+        }
     }
 
     /** A leaf node must not ask for a subject that it may not have; what it has of a wildcard is looked at message by message. */
@@ -118,11 +121,16 @@ abstract class LeafNode implements PeerSession {
     }
 
     private void loopDetected(LeafPeer peer) {
-        connection.fail(
+        refuse(
                 "Loop detected for leafnode account="
                         + Subjects.quote(peer.account().name()) + ". Delaying attempt to reconnect for 30s",
                 CloseReason.DUPLICATE_ROUTE);
-        postpone(LeafNodes.LOOP_PAUSE_NANOS);
+    }
+
+    /** Ends the connection for a reason that would end the next one, too. */
+    private void refuse(String error, CloseReason reason) {
+        postpone(LeafNodes.LONG_PAUSE_NANOS); // first: the end plans the next attempt
+        connection.fail(error, reason);
     }
 
     /** This server shall not connect again before {@code nanos} have passed. */
@@ -152,13 +160,15 @@ abstract class LeafNode implements PeerSession {
         }
         connection.countReceived(received.size());
         Message message = received.message();
+        MappedReplies.unmapSubject(message);
         byte[] buffer = message.subjectBuffer();
         int offset = message.subjectOffset();
         int length = message.subjectLength();
-        if (mayReceive(established.peer(), buffer, offset, length)) {
+        LeafPeer peer = established.peer();
+        if (mayReceive(peer, buffer, offset, length) || peer.rules().takesAsResponse(buffer, offset, length)) {
             established.receive(received, connection.loop().router());
-        } else if (!established.peer().isHub() && buffer[offset] != '$') {
-            connection.fail(
+        } else if (!peer.isHub() && buffer[offset] != '$') {
+            refuse(
                     "Permissions Violation for Publish to "
                             + Subjects.quote(new String(buffer, offset, length, StandardCharsets.UTF_8)),
                     CloseReason.PROTOCOL_VIOLATION);

@@ -15,6 +15,7 @@ import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.transport.TlsSetup;
 import java.net.InetSocketAddress;
@@ -35,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * <p>What is about connecting belongs to one event loop; the rest may be asked by any thread.
  */
 public final class LeafNodes {
-    /** So long after a loop was found nobody connects again. */
-    static final long LOOP_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /** So long nobody connects again after an error that only another configuration mends, such as a loop. */
+    static final long LONG_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** Control lines between servers may be so many times longer than those of clients. */
     private static final int LINE_FACTOR = 16;
@@ -58,6 +59,7 @@ public final class LeafNodes {
     private volatile List<String> urls = List.of();
     private volatile List<String> urlsOfOthers = List.of();
     private volatile Consumer<Account> onLeafNode = account -> {};
+    private volatile List<String> webSocketUrlsOfOthers = List.of();
     private volatile boolean isStopped;
     private int nextLoop;
 
@@ -181,6 +183,7 @@ public final class LeafNodes {
                 .with("tls_required", tls != null)
                 .with("info_on_connect", true)
                 .with("ip", urls.isEmpty() ? "" : urls.get(0))
+                .with("ws_connect_urls", webSocketUrlsOfOthers)
                 .with(
                         "leafnode_urls",
                         Stream.concat(urls.stream(), urlsOfOthers.stream())
@@ -201,12 +204,14 @@ public final class LeafNodes {
                 .with("protocol", settings.info().number("proto"));
     }
 
-    /** How many leaf nodes extend {@code account}. */
-    int countOf(Account account) {
-        return (int) open.stream()
-                .map(LeafNode::peer)
-                .filter(peer -> peer != null && peer.account() == account)
-                .count();
+    /**
+     * Counts one more connection of {@code account}, which has to be established then.
+     *
+     * @param max how many all servers together may have; negative for no limit
+     * @return whether there was room
+     */
+    boolean tryCount(Account account, int max) {
+        return account.leafNodes().tryAdd(max, clock().nanoTime());
     }
 
     // ---- connections that come and go ----
@@ -255,9 +260,11 @@ public final class LeafNodes {
         if (!node.isSolicited() || !peer.isHub()) {
             onLeafNode.accept(peer.account());
         }
+        accounts.leafNodesChanged(peer.account());
         host.log()
-                .info(node.connection().label() + "Leafnode connection " + (peer.isHub() ? "to hub" : "from") + " \""
-                        + peer.name() + "\" for account " + peer.account().name());
+                .info(node.connection().label() + "Leafnode connection " + (peer.isHub() ? "to hub" : "from") + " "
+                        + Subjects.quote(peer.name()) + " for account "
+                        + peer.account().name());
         if (isStopped) {
             node.connection().requestClose(CloseReason.SERVER_SHUTDOWN);
         }
@@ -268,7 +275,11 @@ public final class LeafNodes {
     }
 
     void ended(LeafNode node) {
-        open.remove(node);
+        LeafPeer peer = node.peer();
+        if (open.remove(node) && peer != null) {
+            peer.account().leafNodes().remove();
+            accounts.leafNodesChanged(peer.account());
+        }
         if (node instanceof SolicitedLeafNode solicited && !isStopped) {
             owner.run(() -> solicited.remote().connected(false));
         }
@@ -289,10 +300,21 @@ public final class LeafNodes {
         owner.run(() -> configured.forEach(remote -> remote.dialer().start(0)));
     }
 
-    /** Tells leaf nodes where the other servers of the cluster accept them. On the owner. */
+    /**
+     * Tells leaf nodes where the other servers of the cluster accept them. On the owner. A server that stops loses its routes, and keeps that
+     * to itself: a leaf node that is just signing in needs those addresses next.
+     */
     public void advertise(List<String> addresses) {
-        if (!addresses.equals(urlsOfOthers)) {
+        if (!isStopped && !addresses.equals(urlsOfOthers)) {
             urlsOfOthers = addresses;
+            forEachAccepted(AcceptedLeafNode::sendInfo);
+        }
+    }
+
+    /** The same for leaf nodes that connect by WebSocket. On the owner. */
+    public void advertiseWebSockets(List<String> addresses) {
+        if (!isStopped && !addresses.equals(webSocketUrlsOfOthers)) {
+            webSocketUrlsOfOthers = addresses;
             forEachAccepted(AcceptedLeafNode::sendInfo);
         }
     }

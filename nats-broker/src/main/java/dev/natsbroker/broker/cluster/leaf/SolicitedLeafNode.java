@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A server that this one has connected to, and signs in at. */
 final class SolicitedLeafNode extends LeafNode {
-    private static final long SAME_CLUSTER_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long OLD_VERSION_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** The account's limit keeps out those who connect, not what this server's own configuration asks for. */
+    private static final int NO_LIMIT = -1;
 
     private final LeafRemote remote;
     /** The first INFO of the other server; null before it has come. */
@@ -68,7 +69,9 @@ final class SolicitedLeafNode extends LeafNode {
         } else if (peer() == null && said.is("connect_info")) {
             bound(said);
         }
-        remote.discovered(said.texts(remote.url().isWebSocket() ? "ws_connect_urls" : "leafnode_urls"));
+        if (!isClosing()) { // a port of another kind tells of addresses, too
+            remote.discovered(said.texts(remote.url().isWebSocket() ? "ws_connect_urls" : "leafnode_urls"));
+        }
     }
 
     private void introduced(PeerInfo said) {
@@ -117,23 +120,35 @@ final class SolicitedLeafNode extends LeafNode {
         }
         connection().send(connect.line("CONNECT"));
         connection().flush();
-        if (!said.is("info_on_connect")) {
+        if (!said.is("info_on_connect") && !isClosing()) {
             bound(said);
         }
     }
 
     private void bound(PeerInfo said) {
+        String origin = Origins.of(said);
+        String refusal = Origins.refusalOf(origin);
+        if (refusal != null) {
+            connection().fail(refusal, CloseReason.PROTOCOL_VIOLATION);
+            return;
+        }
         LeafRemoteOptions options = remote.options();
         SubjectRules out = LeafRules.with(said.rules("export"), options.denyExports());
         SubjectRules in = LeafRules.with(said.rules("import"), options.denyImports());
+        nodes().tryCount(remote.account(), NO_LIMIT);
         establish(new LeafPeer(
                 said,
-                said.cluster().isEmpty() ? said.serverName() : said.cluster(),
+                origin,
                 remote.account(),
                 said.text("remote_account"),
                 !options.hub(),
-                options.isolates(),
-                new LeafRules(out, in, remote.account().isSystem())));
+                options.isolates() || nodes().options().isolates(),
+                new LeafRules(out, in, null, remote.account().isSystem(), !options.hub())));
+    }
+
+    @Override
+    public void handshakeTimedOut() {
+        connection().fail("Stale Leaf Node Connection - Closing", CloseReason.STALE_CONNECTION);
     }
 
     @Override
@@ -141,11 +156,11 @@ final class SolicitedLeafNode extends LeafNode {
         super.onError(bytes, offset, length);
         String text = new String(bytes, offset, length, StandardCharsets.UTF_8);
         if (text.contains("remote leafnode has same cluster name")) {
-            postpone(SAME_CLUSTER_PAUSE_NANOS);
+            postpone(LeafNodes.LONG_PAUSE_NANOS);
         } else if (text.contains("minimum version required")) {
             postpone(OLD_VERSION_PAUSE_NANOS);
         } else if (text.contains("Loop detected")) {
-            postpone(LeafNodes.LOOP_PAUSE_NANOS);
+            postpone(LeafNodes.LONG_PAUSE_NANOS);
             connection().close(CloseReason.DUPLICATE_ROUTE);
         }
     }
