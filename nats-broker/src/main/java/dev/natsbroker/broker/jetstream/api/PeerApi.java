@@ -65,12 +65,16 @@ final class PeerApi {
         request.guard();
         request.requireBody();
         PeerRequest wanted = request.read(PeerRequest.REMOVE, new PeerRequest());
-        StreamRecord stream = catalog().require(endpoint.streamOf(request));
-        return moveOff(stream, wanted.serverAmong(stream.site().servers(), JetStreamError.CLUSTER_PEER_NOT_MEMBER))
+        StreamKey key = endpoint.streamOf(request);
+        CompletableFuture<Boolean> found = request.tokenCount() > CONSUMER
+                ? member().inquiries().requireConsumer(key, request.token(CONSUMER))
+                : CompletableFuture.completedFuture(true);
+        return found.thenCompose(exists -> moveOff(catalog().require(key), wanted))
                 .thenApply(revision -> StreamApi.success(endpoint.type()));
     }
 
-    private CompletableFuture<Long> moveOff(StreamRecord stream, String server) {
+    private CompletableFuture<Long> moveOff(StreamRecord stream, PeerRequest wanted) {
+        String server = wanted.serverAmong(stream.site().servers(), JetStreamError.CLUSTER_PEER_NOT_MEMBER);
         return moves().begin(stream.key(), Set.of(server), null)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         Attempts.causeOf(failure) instanceof JetStreamException refusal

@@ -41,10 +41,14 @@ public final class StreamInquiries {
 
     private record Proposal(StreamKey stream, StreamConfig config) {}
 
+    private record ConsumerName(StreamKey stream, String name) {}
+
     private record Origin(StreamKey stream, String cluster) {}
 
     private static final Call<InfoRequest, Infos> INFOS = new Call<>("infos", InfoRequest.class, Infos.class);
     private static final Call<Proposal, Boolean> CHECK = new Call<>("check", Proposal.class, Boolean.class);
+    private static final Call<ConsumerName, Boolean> CONSUMER =
+            new Call<>("consumer", ConsumerName.class, Boolean.class);
     private static final Call<Origin, Boolean> ORIGIN = new Call<>("origin", Origin.class, Boolean.class);
 
     private static final Duration PATIENCE = Duration.ofSeconds(4);
@@ -69,6 +73,7 @@ public final class StreamInquiries {
     void start() {
         cluster.answer(INFOS, this::infosHere);
         cluster.answer(CHECK, this::checkHere);
+        cluster.answer(CONSUMER, this::requireConsumerHere);
         cluster.answer(ORIGIN, origin -> {
             origins.put(origin.stream, origin.cluster);
             cluster.pace().after(SHORT_PATIENCE, cluster.control(), () -> origins.remove(origin.stream));
@@ -197,6 +202,24 @@ public final class StreamInquiries {
                 ? Attempts.unavailable()
                 : entry.ask(consumers -> {
                     consumers.requireFit(proposal.config);
+                    return true;
+                });
+    }
+
+    /** Fails if a stream has no such consumer, or if nobody can tell: consumers are not in the catalog. */
+    public CompletableFuture<Boolean> requireConsumer(StreamKey key, String name) {
+        return cluster.attempts()
+                .await(SHORT_PATIENCE, () -> catalog.find(key) == null || leaderOf(catalog.require(key)) != null)
+                .thenCompose(hasLeader ->
+                        cluster.ask(leaderOf(catalog.require(key)), CONSUMER, new ConsumerName(key, name)));
+    }
+
+    private CompletableFuture<Boolean> requireConsumerHere(ConsumerName consumer) {
+        StreamEntry entry = homes.running(consumer.stream);
+        return entry == null
+                ? Attempts.unavailable()
+                : entry.ask(consumers -> {
+                    consumers.require(consumer.name);
                     return true;
                 });
     }

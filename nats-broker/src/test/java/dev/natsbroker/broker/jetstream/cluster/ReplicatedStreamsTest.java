@@ -106,6 +106,10 @@ class ReplicatedStreamsTest {
             STREAM.PEER.REMOVE.there | {'peer':'S1'} | 10075 | peer remap failed
             STREAM.PEER.REMOVE.there | {'peer':'S9'} | 10040 | peer not a member
             STREAM.PEER.REMOVE.there | {} | 10003 | bad request
+            CONSUMER.PEER.REMOVE.there.nope | {'peer':'S9'} | 10014 | consumer not found
+            CONSUMER.PEER.REMOVE.there.nope | {} | 10003 | bad request
+            CONSUMER.PEER.EVACUATE.nope.nope | {'peer':'S1'} | 10059 | stream not found
+            CONSUMER.LEADER.STEPDOWN.there.nope | {} | 10014 | consumer not found
             STREAM.CANCEL_MOVE.there | {} | 10129 | not in progress
             """)
     void shouldRefuse(String request, String body, int code, String description) {
@@ -270,6 +274,33 @@ class ReplicatedStreamsTest {
         cluster.await("all messages", () -> seen.size() >= 15);
         consuming.close();
         assertThat(seen).isEqualTo(texts(1, 15));
+    }
+
+    @Test
+    void shouldLetADurableConsumerContinueUnderEachLeader() throws Exception {
+        app.create("durable", 3, "");
+        app.consumer("durable", "c");
+        List<String> seen = new CopyOnWriteArrayList<>();
+        MessageConsumer consuming = cluster.retry(() -> app.connection()
+                .getConsumerContext("durable", "c")
+                .consume(ConsumeOptions.builder().expiresIn(1_000).build(), message -> {
+                    seen.add(new String(message.getData(), StandardCharsets.UTF_8));
+                    message.ack();
+                }));
+
+        for (int i = 0; i < 3; i++) {
+            app.makeLeader("durable", cluster.names().get(i));
+            app.publish("durable", 5 * i + 1, 5 * i + 5);
+        }
+
+        cluster.await(
+                "all acknowledgements",
+                () -> app.ok("CONSUMER.INFO.durable.c", "")
+                                .at("/ack_floor/stream_seq")
+                                .asInt()
+                        == 15);
+        consuming.close();
+        assertThat(seen).hasSameElementsAs(texts(1, 15));
     }
 
     @Test
