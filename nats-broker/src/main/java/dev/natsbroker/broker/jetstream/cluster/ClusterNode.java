@@ -48,6 +48,7 @@ public final class ClusterNode {
     private final String self;
     private final Roster roster;
     private final Founding founding;
+    private final PeerClocks clocks;
     private final Map<String, Long> warnedAt = new HashMap<>();
     private Runnable listening = () -> {};
     private @Nullable ClusterMember member;
@@ -70,6 +71,7 @@ public final class ClusterNode {
         this.identity = StoreIdentity.open(setup.disk(), hosting.directory(), self, setup.random());
         this.roster = new Roster(parts.pace());
         this.founding = new Founding(self, parts.pace(), setup.random());
+        this.clocks = new PeerClocks(setup.clock(), parts.pace(), setup.log());
     }
 
     /** Begins to look for the others. */
@@ -173,7 +175,8 @@ public final class ClusterNode {
                 founding.backs(),
                 member == null ? Map.of() : member.leads(),
                 changedUsage,
-                shownPresence());
+                shownPresence(),
+                setup.clock().now().toEpochMilli());
         roster.heard(self, own);
         if (member != null) {
             member.noteLeaders();
@@ -212,6 +215,7 @@ public final class ClusterNode {
     private void welcome(String from, Heartbeat heartbeat) {
         boolean isNew = !roster.isOnline(from);
         roster.heard(from, heartbeat);
+        clocks.heard(from, heartbeat);
         if (isNew && heartbeat.presence() != Heartbeat.Presence.GONE) {
             beat(usage);
         }

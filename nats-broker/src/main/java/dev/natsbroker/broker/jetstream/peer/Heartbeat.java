@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param leads the groups whose streams it serves, with their terms
  * @param usage what the streams that it leads hold; null if that has not changed
  * @param presence whether it stays
+ * @param clockMillis what its clock shows, since 1970; 0 if it does not tell
  */
 public record Heartbeat(
         ServerProfile profile,
@@ -21,7 +22,8 @@ public record Heartbeat(
         String backs,
         Map<Long, Long> leads,
         @Nullable List<Usage> usage,
-        Presence presence) {
+        Presence presence,
+        long clockMillis) {
 
     /** Whether a server stays. */
     public enum Presence {

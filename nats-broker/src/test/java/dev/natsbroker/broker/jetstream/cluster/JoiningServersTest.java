@@ -56,6 +56,32 @@ class JoiningServersTest {
     }
 
     @Test
+    void shouldKeepButNotServeASecondStreamWithTheSameName() throws IOException {
+        for (String server : List.of("S1", "S2")) {
+            cluster.start(server, "");
+            ClusterClient alone = cluster.connect(server);
+            alone.create("s", 1, "");
+            alone.publish("s", "of " + server);
+            cluster.stop(server);
+        }
+
+        startAll("S1", "S2");
+
+        ClusterClient app = cluster.connect("S1");
+        cluster.await("the stream", () -> app.api("STREAM.INFO.s", "").has("state"));
+        String served = app.leaderOf("s");
+        String other = cluster.otherThan(served);
+        cluster.await(
+                "the warning",
+                () -> cluster.log().stream()
+                        .anyMatch(line -> line.contains(other + " WARN")
+                                && line.contains("is not served, because another stream of the cluster has its name")));
+        assertThat(app.contents("s")).containsExactly("of " + served);
+        assertThat(Folders.files(Disk.system(), cluster.storeOf(other).resolve("jetstream/accounts")))
+                .anyMatch(file -> file.endsWith("stream.meta"));
+    }
+
+    @Test
     void shouldIgnoreAServerWithTheDataOfAnotherCluster() {
         startAll("S3", "S4");
         cluster.connect("S3").create("foreign", 2, "");

@@ -37,7 +37,8 @@ class PlacerTest {
                         name,
                         Map.of(),
                         null,
-                        isOnline ? Heartbeat.Presence.STAYING : Heartbeat.Presence.GONE));
+                        isOnline ? Heartbeat.Presence.STAYING : Heartbeat.Presence.GONE,
+                        0));
     }
 
     private List<String> place(int replicas, long bytes, @Nullable String uniqueTag) {

@@ -75,6 +75,9 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
 
     int sentCalls;
 
+    /** How far its clock is ahead. */
+    Duration clockError;
+
     private final World world;
     final Account account = new Account("A", false);
     private final Map<String, Receiver> receivers = new HashMap<>();
@@ -83,7 +86,6 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
 
     private final HeardLeaders leaders;
     private final Router ofClient;
-    private final Duration clockError;
     private final Lane control;
     private ClusterNode node;
     private JetStream engine;
