@@ -82,8 +82,23 @@ final class SimulatedClient {
     }
 
     private OutboundMessage request(String subject, List<String> headers, String body, Consumer<Heard> answers) {
-        String inbox = "_R." + inboxes.size();
-        inboxes.put(inbox, answers);
+        return request(subject, inbox("", answers), headers, body);
+    }
+
+    /** A new subject with this end, on which {@code messages} gets all that arrives. */
+    String inbox(String end, Consumer<Heard> messages) {
+        String inbox = "_R." + inboxes.size() + end;
+        inboxes.put(inbox, messages);
+        return inbox;
+    }
+
+    /** Publishes to all servers, with a reply subject of the caller's choice. */
+    void publish(String subject, String inbox, String body) {
+        OutboundMessage message = request(subject, inbox, List.of(), body);
+        world.servers.values().stream().filter(SimulatedServer::isAlive).forEach(server -> server.publish(message));
+    }
+
+    private static OutboundMessage request(String subject, String inbox, List<String> headers, String body) {
         String block = headers.isEmpty() ? "" : "NATS/1.0\r\n" + String.join("\r\n", headers) + "\r\n\r\n";
         return new OutboundMessage()
                 .to(bytes(subject))
