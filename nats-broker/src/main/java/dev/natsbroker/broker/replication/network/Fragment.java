@@ -15,7 +15,12 @@ import java.nio.ByteBuffer;
  * @param offset where in it this piece begins
  */
 record Fragment(String from, long channel, int number, int total, int offset) {
+    /**
+     * Stands for all that servers send each other. A cluster is upgraded one server at a time, so a release must speak its predecessor's version:
+     * one that raises this number has to read the old one too, and to send it until all servers know the new one.
+     */
     private static final byte VERSION = 2;
+
     private static final int FIXED_BYTES = 1 + Character.BYTES + Long.BYTES + 3 * Integer.BYTES;
 
     byte[] toBytes() {

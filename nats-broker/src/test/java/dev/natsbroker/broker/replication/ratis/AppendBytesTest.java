@@ -1,0 +1,50 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.log.Entry;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Servers of two releases run side by side in an upgrade: other bytes need another version in {@code Fragment}, which has the rule for that. */
+class AppendBytesTest {
+
+    private static ByteBuffer bytes(String hex) {
+        return ByteBuffer.wrap(HexFormat.of().parseHex(hex.replaceAll("\\s", "")));
+    }
+
+    @Test
+    void shouldKeepTheBytesOfARequest() {
+        Append request = new Append(
+                9, 2, 5, 3, new LogMark(8, 6), new LogMark(7, 4), true, List.of(new Entry(9, 7, 10, bytes("cafe"))));
+        ByteBuffer pinned = bytes("""
+                0000000000000009 0000000000000002 0000000000000005 0000000000000003
+                0000000000000008 0000000000000006 0000000000000007 0000000000000004 01
+                0000000000000009 0000000a 00000002 cafe
+                """);
+        ByteBuffer written = ByteBuffer.allocate(request.length());
+
+        request.write(written);
+
+        assertThat(written.array()).isEqualTo(pinned.array());
+        assertThat(Append.read(pinned)).isEqualTo(request);
+    }
+
+    @Test
+    void shouldKeepTheBytesOfAnAnswer() {
+        Appended answer = new Appended(8, 2, 9, true, 7, 5, 3);
+        ByteBuffer pinned = bytes("""
+                0000000000000008 0000000000000002 0000000000000009 01
+                0000000000000007 0000000000000005 0000000000000003
+                """);
+        ByteBuffer written = ByteBuffer.allocate(Appended.BYTES);
+
+        answer.write(written);
+
+        assertThat(written.array()).isEqualTo(pinned.array());
+        assertThat(Appended.read(pinned)).isEqualTo(answer);
+    }
+}
