@@ -228,8 +228,8 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
-    public int decode(byte[] bytes, int length) {
-        return decoder.decode(session, decoderState, bytes, 0, length);
+    public int decode(byte[] bytes, int length, boolean hasMore) {
+        return decoder.decode(session, decoderState, bytes, 0, length, hasMore);
     }
 
     @Override

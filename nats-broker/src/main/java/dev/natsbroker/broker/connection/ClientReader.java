@@ -17,9 +17,9 @@ final class ClientReader implements Inbound.Reader {
     }
 
     @Override
-    public int decode(byte[] bytes, int length) {
+    public int decode(byte[] bytes, int length, boolean hasMore) {
         ClientSession session = connection.session();
-        int used = decoder.decode(session, state, bytes, 0, length);
+        int used = decoder.decode(session, state, bytes, 0, length, hasMore);
         session.endOfRead();
         return used;
     }

@@ -17,9 +17,10 @@ public final class Inbound {
         /**
          * Decodes {@code bytes[0, length)}, the next bytes of the connection.
          *
-         * @return how many were used; fewer only if a decision is awaited or the connection ends
+         * @param hasMore whether more was read, so that an operation that is cut off can be given again, whole
+         * @return how many were used; fewer only for that, or if a decision is awaited or the connection ends
          */
-        int decode(byte[] bytes, int length);
+        int decode(byte[] bytes, int length, boolean hasMore);
 
         /** Whether a decision is awaited, so that nothing more can be decoded. */
         boolean isWaiting();
@@ -97,7 +98,9 @@ public final class Inbound {
     private void decodeNext(ByteBuf buffer) {
         if (!reader.isClosing()) {
             CurrentRead read = loop.currentRead();
-            decode(read.piece(), read.nextPiece(buffer));
+            int length = read.nextPiece(buffer);
+            int unused = decode(read.piece(), length, buffer.isReadable());
+            buffer.readerIndex(buffer.readerIndex() - unused);
         }
     }
 
@@ -106,18 +109,24 @@ public final class Inbound {
         return link.limits().stallFastProducers() && link.context().channel() instanceof UnixChannel;
     }
 
-    private void decode(byte[] bytes, int length) {
-        if (heldBytes != null) {
-            hold(bytes, 0, length);
-            return;
+    /** Returns how many of the last bytes have to be given again, with those that follow. */
+    private int decode(byte[] bytes, int length, boolean hasMore) {
+        int used = heldBytes == null ? decodeWithOneTime(bytes, length, hasMore) : 0;
+        if (used == length || reader.isClosing()) {
+            return 0;
         }
+        if (hasMore && used > 0) {
+            return length - used;
+        }
+        hold(bytes, used, length);
+        return 0;
+    }
+
+    private int decodeWithOneTime(byte[] bytes, int length, boolean hasMore) {
         ReadTime time = loop.router().time();
         time.beginRead();
         try {
-            int used = reader.decode(bytes, length);
-            if (used < length && !reader.isClosing()) {
-                hold(bytes, used, length);
-            }
+            return reader.decode(bytes, length, hasMore);
         } finally {
             time.endRead();
         }
@@ -146,7 +155,7 @@ public final class Inbound {
         byte[] bytes = heldBytes;
         heldBytes = null;
         if (bytes != null && !reader.isClosing()) {
-            decode(bytes, bytes.length);
+            decode(bytes, bytes.length, false);
             serveReceivers();
         }
         readAgain();

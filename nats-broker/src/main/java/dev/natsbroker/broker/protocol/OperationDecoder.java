@@ -27,6 +27,15 @@ public abstract class OperationDecoder<O extends ConnectionOperations> {
      * @return how many bytes were used; fewer than given only if the connection stopped decoding
      */
     public final int decode(O connection, DecoderState state, byte[] bytes, int from, int to) {
+        return decode(connection, state, bytes, from, to, false);
+    }
+
+    /**
+     * The same for a caller that may have more bytes at hand.
+     *
+     * @param hasMore whether it has: then a last operation that is cut off is left unused, and need not be kept
+     */
+    public final int decode(O connection, DecoderState state, byte[] bytes, int from, int to, boolean hasMore) {
         int position = state.isEmpty() ? from : completeKept(connection, state, bytes, from, to);
         while (position < to && connection.isDecoding()) {
             int next = nextOperation(connection, bytes, position, to);
@@ -34,6 +43,9 @@ public abstract class OperationDecoder<O extends ConnectionOperations> {
                 return to - from;
             }
             if (next == INCOMPLETE) {
+                if (hasMore && position > from) {
+                    break;
+                }
                 state.append(bytes, position, Math.min(to - position, incompleteKept));
                 state.frameLength(incompleteLength);
                 return to - from;

@@ -361,6 +361,25 @@ class ClientDecoderTest {
         assertThat(client.calls()).containsExactly("PING");
     }
 
+    @ParameterizedTest
+    @FieldSource("CORPUS")
+    void shouldMakeTheSameCallsIfWhatIsCutOffIsGivenAgain(String connection) {
+        List<String> expected = decodedWhole(connection).calls();
+        byte[] bytes = bytes(connection);
+        for (int pieceLength = 1; pieceLength < bytes.length; pieceLength++) {
+            RecordedClient client = new RecordedClient();
+            for (int at = 0; at < bytes.length && client.isDecoding(); ) {
+                int to = Math.min(at + pieceLength, bytes.length);
+                int used = decoder.decode(client, state, bytes, at, to, to < bytes.length);
+                assertThat(used).isPositive();
+                at += used;
+            }
+            state.clear();
+
+            assertThat(client.calls()).as("in pieces of %d", pieceLength).isEqualTo(expected);
+        }
+    }
+
     private RecordedClient decodedWhole(String connection) {
         RecordedClient client = new RecordedClient();
         decode(client, connection);
