@@ -28,6 +28,17 @@ final class Crossings {
         String leafAccount;
         /** The account that it goes to. */
         String account = "";
+
+        private byte[] subject = {};
+
+        /** A copy of the first {@code length} bytes, valid until the crossing ends. */
+        byte[] keepSubject(byte[] bytes, int length) {
+            if (subject.length < length) {
+                subject = new byte[2 * length];
+            }
+            System.arraycopy(bytes, 0, subject, 0, length);
+            return subject;
+        }
     }
 
     /** Whether one more message may cross. */

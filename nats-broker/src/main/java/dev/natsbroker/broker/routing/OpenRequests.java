@@ -46,7 +46,10 @@ final class OpenRequests {
     /** Set once the few slots were crowded; a quiet service never fills the many. */
     private volatile boolean isBusy;
 
-    /** @param numbers how many numbers there are; a multiple of four */
+    /** Threads may race for it: whose slot is taken draws again. */
+    private int nextTurn;
+
+    /** @param numbers how many numbers there are; a power of two */
     OpenRequests(long numbers) {
         this.numbers = numbers;
     }
@@ -55,7 +58,7 @@ final class OpenRequests {
     long addToSlot(Message request, Account requester, ServiceResponses.Terms terms, long now, RandomGenerator random) {
         forgetOverdue(now);
         for (int draw = 0; draw < DRAWS; draw++) {
-            long number = (random.nextLong(numbers) & (-1L << KIND_BITS)) | (isBusy ? OF_MANY : 0);
+            long number = drawNumber(random);
             OpenRequest slot = takeFreeSlot(number, requester, terms, now);
             if (slot != null) {
                 slot.requester = requester;
@@ -67,6 +70,12 @@ final class OpenRequests {
         }
         isBusy = true;
         return NONE;
+    }
+
+    /** Slots take turns: the next one is the oldest, and probably free. The rest of a number is random, so that it cannot be guessed. */
+    private long drawNumber(RandomGenerator random) {
+        long turn = nextTurn++ & (MANY_SLOTS - 1);
+        return (random.nextLong(numbers) & -((long) MANY_SLOTS << KIND_BITS)) | turn << KIND_BITS | (isBusy ? OF_MANY : 0);
     }
 
     private @Nullable OpenRequest takeFreeSlot(long number, Account requester, ServiceResponses.Terms terms, long now) {

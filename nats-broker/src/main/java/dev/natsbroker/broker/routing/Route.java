@@ -1,10 +1,14 @@
 package dev.natsbroker.broker.routing;
 
+import dev.natsbroker.broker.account.ShadowLink;
+import dev.natsbroker.broker.account.ShadowSink;
 import dev.natsbroker.broker.message.LinkSink;
+import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.Matches;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.Arrays;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +24,9 @@ final class Route {
     private final byte[] key;
     private final Matches<Subscription> matches;
     private final boolean local;
+    private final boolean imported;
     private final @Nullable LinkSink onlyLink;
+    private final @Nullable AccountBridge onlyBridge;
 
     Route(
             byte[] bytes,
@@ -37,29 +43,34 @@ final class Route {
         this.prefix = prefix;
         this.key = Arrays.copyOfRange(bytes, offset, offset + length);
         this.matches = matches;
-        this.local = isLocal(matches);
-        this.onlyLink = onlyLink(matches);
+        this.local = all(matches, Subscription::isOfReceiver);
+        this.imported = !all(matches, subscription -> !isOfImporter(subscription.sink()));
+        MessageSink only = matches.plainCount() == 1 && matches.groupCount() == 0
+                ? matches.plain(0).sink()
+                : null;
+        this.onlyLink = only instanceof LinkSink link ? link : null;
+        this.onlyBridge = only instanceof AccountBridge bridge ? bridge : null;
     }
 
-    private static @Nullable LinkSink onlyLink(Matches<Subscription> matches) {
-        boolean isSingle = matches.plainCount() == 1 && matches.groupCount() == 0;
-        return isSingle && matches.plain(0).sink() instanceof LinkSink link ? link : null;
-    }
-
-    private static boolean isLocal(Matches<Subscription> matches) {
+    private static boolean all(Matches<Subscription> matches, Predicate<Subscription> condition) {
         for (int i = 0, n = matches.plainCount(); i < n; i++) {
-            if (!matches.plain(i).isOfReceiver()) {
+            if (!condition.test(matches.plain(i))) {
                 return false;
             }
         }
         for (int g = 0, groups = matches.groupCount(); g < groups; g++) {
             for (int i = 0, n = matches.groupSize(g); i < n; i++) {
-                if (!matches.member(g, i).isOfReceiver()) {
+                if (!condition.test(matches.member(g, i))) {
                     return false;
                 }
             }
         }
         return true;
+    }
+
+    /** Whether {@code sink} listens in another account, which imports the stream. */
+    static boolean isOfImporter(MessageSink sink) {
+        return sink instanceof ShadowSink || sink instanceof ShadowLink;
     }
 
     int hash() {
@@ -94,5 +105,16 @@ final class Route {
     @Nullable
     LinkSink onlyLink() {
         return onlyLink;
+    }
+
+    /** The same for the way into another account. */
+    @Nullable
+    AccountBridge onlyBridge() {
+        return onlyBridge;
+    }
+
+    /** Whether somebody listens in an account that imports the stream. */
+    boolean isImported() {
+        return imported;
     }
 }

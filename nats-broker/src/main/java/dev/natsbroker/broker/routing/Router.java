@@ -104,12 +104,11 @@ public final class Router {
     public int publish(Message message, RouteCache routes, MessageSource source) {
         Route route = routes.find(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
         Matches<Subscription> matches = route.matches();
-        if (source.isForGroupsOnly() || source == MessageSource.SERVICE_IMPORT) {
+        if (source.isForGroupsOnly() || (source == MessageSource.SERVICE_IMPORT && route.isImported())) {
             return wide.deliver(message, matches, source, null);
         }
         if (!route.isLocal()) {
-            LinkSink link = route.onlyLink();
-            return link == null ? wide.deliver(message, matches, source, null) : wide.deliverTo(link, message, source);
+            return wide.deliver(message, route, source);
         }
         MessageSink skipped = source.skipped();
         int taken = 0;

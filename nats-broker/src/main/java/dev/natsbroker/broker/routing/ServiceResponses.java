@@ -28,7 +28,9 @@ public final class ServiceResponses implements AccountBridge {
             IntStream.range(0, 256).map(DIGITS::indexOf).toArray();
     private static final int BASE = DIGITS.length();
     private static final int ID_LENGTH = 6;
-    private static final long IDS = (long) Math.pow(BASE, ID_LENGTH);
+    /** The largest power of two below the number of names, so that drawing one needs no division. */
+    private static final long IDS = Long.highestOneBit((long) Math.pow(BASE, ID_LENGTH));
+
     private static final String MARK = "_R_.";
 
     /** The length of the subjects that services reply to. */
@@ -206,7 +208,8 @@ public final class ServiceResponses implements AccountBridge {
         boolean isLast = request.terms.isSingle() || response.bodyLength() == 0;
         Crossings.Crossing crossing = router.crossings().begin(requester.name());
         try {
-            OutboundMessage message = crossing.message.to(request.reply, 0, request.replyLength);
+            int length = request.replyLength;
+            byte[] inbox = crossing.keepSubject(request.reply, length);
             if (!open.release(number, request, isLast)) {
                 return 0; // another one was quicker
             }
@@ -214,21 +217,21 @@ public final class ServiceResponses implements AccountBridge {
                 measuredOn(request.terms).remove(request);
                 measurement.answered(response, router);
             }
-            write(response, message);
-            return router.publish(message.view(), router.cacheOf(requester), MessageSource.SERVICE_IMPORT);
+            return publishTo(inbox, length, response, router.cacheOf(requester), router);
         } finally {
             router.crossings().end();
         }
     }
 
-    private static void write(Message response, OutboundMessage message) {
-        if (response.isShownAsAnother()) {
-            message.shownAs(response.shownBuffer(), response.shownOffset(), response.shownLength());
+    /** A response changes only its subject, so it is not copied. */
+    private static int publishTo(byte[] inbox, int length, Message response, RouteCache routes, Router router) {
+        byte[] own = response.subjectBuffer();
+        int ownOffset = response.subjectOffset();
+        response.reroute(inbox, 0, length);
+        try {
+            return router.publish(response, routes, MessageSource.SERVICE_IMPORT);
+        } finally {
+            response.reroute(own, ownOffset, SUBJECT_LENGTH);
         }
-        message.reply(response.buffer(), response.replyOffset(), response.replyLength())
-                .openBody(response.headersLength(), response.bodyLength() - response.headersLength())
-                .put(response.buffer(), response.bodyOffset(), response.bodyLength())
-                .close();
-        message.view().origin(response.origin());
     }
 }

@@ -81,8 +81,16 @@ final class WideDelivery {
         return takenHere + cross(message, matches, source, tracer == null ? null : tracer.trace());
     }
 
-    /** The same if only plain subscriptions of one other server match, so that there is nothing to choose or to collect. */
-    int deliverTo(LinkSink link, Message message, MessageSource source) {
+    /** The same without a trace. If only one other server or account listens, there is nothing to choose or to collect. */
+    int deliver(Message message, Route route, MessageSource source) {
+        AccountBridge bridge = route.onlyBridge();
+        if (bridge != null) {
+            return bridge.cross(message, source, router, null);
+        }
+        LinkSink link = route.onlyLink();
+        if (link == null) {
+            return deliver(message, route.matches(), source, null);
+        }
         boolean isTaken = link != source.skipped()
                 && link.takesFrom(source, false)
                 && link.forward(message, source, noQueues, batch);
@@ -121,7 +129,7 @@ final class WideDelivery {
 
     /** What one tenant asks of a service is not for the others, even if the account of the service exports that subject as a stream. */
     private static boolean isKeptFrom(MessageSink sink, MessageSource source) {
-        return source == MessageSource.SERVICE_IMPORT && (sink instanceof ShadowSink || sink instanceof ShadowLink);
+        return source == MessageSource.SERVICE_IMPORT && Route.isOfImporter(sink);
     }
 
     private boolean offer(Message message, Subscription subscription) {
