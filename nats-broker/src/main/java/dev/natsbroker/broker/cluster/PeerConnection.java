@@ -42,8 +42,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
     private final long id;
     private final String kind;
     private final PeerHost host;
-    private final InterestBudget interestBudget =
-            new InterestBudget(error -> fail(error, CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED));
+    private final InterestBudget interestBudget;
     private final PeerLimits limits;
     private final LoopContext loop;
     private final OutboundLink link;
@@ -84,6 +83,8 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
         this.id = host.nextId();
         this.kind = kind;
         this.host = host;
+        this.interestBudget = new InterestBudget(host.interestMemory()
+                .newShare(error -> loop.run(() -> fail(error, CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED))));
         this.limits = limits;
         this.loop = loop;
         this.address = address;
@@ -370,6 +371,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
         liveness.stop();
         inbound.discard();
         decoderState.clear();
+        interestBudget.close();
         host.statistics().ended(this, reason);
         session.ended(reason);
         return true;

@@ -18,6 +18,8 @@ public final class PeerHost {
     private final LongSupplier ids;
     private final Executor slowLogins;
     private final PeerStatistics statistics = new PeerStatistics();
+    private final InterestMemory interestMemory =
+            new InterestMemory(Runtime.getRuntime().maxMemory() / 2);
     private final Map<LoopContext, PeerDecoder> decoders = new ConcurrentHashMap<>();
 
     /**
@@ -37,6 +39,10 @@ public final class PeerHost {
 
     long nextId() {
         return ids.getAsLong();
+    }
+
+    InterestMemory interestMemory() {
+        return interestMemory;
     }
 
     /** The decoder that the connections of {@code loop} share. */

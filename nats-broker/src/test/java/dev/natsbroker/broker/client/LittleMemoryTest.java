@@ -130,6 +130,31 @@ class LittleMemoryTest {
         }
     }
 
+    @Test
+    void shouldCutOffTheLargestWhenServersTogetherAnnounceTooManySubjects() throws IOException {
+        List<RawClient> large = new ArrayList<>();
+        try (BrokerProcess broker = BrokerProcess.startInCluster(LITTLE);
+                RawClient modest = route(broker, "modest")) {
+            modest.send(interest("RS+ $G", 0));
+
+            for (int i = 0; i < 4; i++) { // each of them fits, and two do not
+                RawClient next = route(broker, "large" + i);
+                large.add(next);
+                for (int first = 0; first < 80_000; first += 1_000) {
+                    next.send(interest("RS+ $G", i * 80_000 + first));
+                }
+                assertThat(next.send("PING\r\n").readUntil("PONG")).doesNotContain("-ERR");
+            }
+
+            for (RawClient earlier : large.subList(0, 3)) {
+                assertThat(earlier.readUntilClosed()).contains("-ERR 'Maximum Subscriptions Exceeded");
+            }
+            assertThat(modest.send("PING\r\n").readUntil("PONG")).doesNotContain("-ERR");
+        } finally {
+            large.forEach(RawClient::close);
+        }
+    }
+
     private static byte[] interest(String head, int first) {
         return IntStream.range(first, first + 1_000)
                 .mapToObj(i -> head + " subject." + i + "\r\n")
@@ -139,7 +164,7 @@ class LittleMemoryTest {
 
     private static RawClient route(BrokerProcess broker, String name) {
         String said =
-                "{'name':'%1$s','server_id':'%1$s','server_name':'%1$s','cluster':'C','host':'127.0.0.1','port':1}\r\n"
+                "{'name':'%1$s','server_id':'%1$s','server_name':'%1$s','cluster':'C','host':'127.0.0.1','port':0}\r\n"
                         .formatted(name)
                         .replace('\'', '"');
         RawClient peer = RawClient.open(URI.create(broker.uri()).getPort());
