@@ -17,6 +17,7 @@ import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.runtime.Moment;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.Timers;
+import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.transport.TlsDialer;
 import dev.natsbroker.broker.websocket.FramePeer;
 import dev.natsbroker.broker.websocket.WebSocketUpgrade;
@@ -39,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerConnection extends ChannelInboundHandlerAdapter
         implements LinkOwner, Inbound.Reader, TlsCandidate, FramePeer {
+    private static final int NAME_SHOWN_MAX = 128;
+
     private final long id;
     private final String kind;
     private final PeerHost host;
@@ -56,6 +59,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
     private Timers.@Nullable Timer handshakeTimer;
     private volatile @Nullable CloseReason closeReason;
     private @Nullable TlsInfo tls;
+    private volatile String shownName = "";
     private volatile long lastReadNanos;
     private long inMessages;
     private long inBytes;
@@ -425,7 +429,13 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
     /** What stands before each log line about this connection. */
     public String label() {
         return address.getHostString() + ":" + address.getPort() + " - "
-                + kind.substring(0, 1).toLowerCase(Locale.ROOT) + "id:" + id + " - ";
+                + kind.substring(0, 1).toLowerCase(Locale.ROOT) + "id:" + id + " - " + shownName;
+    }
+
+    /** The other server has said its name: the log shows it from now on. */
+    public void named(String name) {
+        String shortened = name.substring(0, Math.min(name.length(), NAME_SHOWN_MAX));
+        shownName = name.isEmpty() ? "" : Subjects.quote(shortened) + " - ";
     }
 
     /** Logs a detail for debugging. */

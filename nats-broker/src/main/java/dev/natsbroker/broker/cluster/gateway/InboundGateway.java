@@ -104,6 +104,7 @@ final class InboundGateway extends Gateway {
             gateways().heard(name, said.texts("gateway_urls"));
             return;
         }
+        connection().named(said.serverName());
         if (!gateways().isWelcome(name)) {
             connection().fail("Connection to gateway " + Subjects.quote(name) + " rejected", CloseReason.WRONG_PORT);
             return;

@@ -68,6 +68,7 @@ final class OutboundGateway extends Gateway {
     }
 
     private void introduced(PeerInfo said) {
+        connection().named(said.serverName());
         String name = said.text("gateway");
         if (!name.equals(cluster.name())) {
             connection()
@@ -82,7 +83,7 @@ final class OutboundGateway extends Gateway {
                     .log()
                     .warn(
                             connection().label() + "gateway " + Subjects.quote(name)
-                                    + " does not say what it wants, so nothing is sent there: update its servers to 2.15 or later");
+                                    + " does not offer gateway_iom, and gets only the subjects that it names: update its servers");
         }
         takesHeaders = said.is("headers");
         peer = said;

@@ -125,6 +125,7 @@ final class Route implements PeerSession {
 
     private void introduced(PeerInfo said) {
         peer = said;
+        connection.named(said.serverName());
         shortName =
                 Hashes.shortName(said.serverId(), GatewayReplies.NAME_LENGTH).getBytes(StandardCharsets.US_ASCII);
         imports = importsOf(said);
@@ -156,12 +157,7 @@ final class Route implements PeerSession {
             return;
         }
         if (refusal != null) {
-            if (refusal.isTold()) {
-                connection.fail(refusal.text(), refusal.reason());
-            } else {
-                connection.debug(refusal.text());
-                connection.close(refusal.reason());
-            }
+            refusal.end(connection, routes.log());
             return;
         }
         isRegistered = true;

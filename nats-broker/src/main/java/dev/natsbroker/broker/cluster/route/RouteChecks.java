@@ -2,6 +2,7 @@ package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.protocol.CloseReason;
+import dev.natsbroker.broker.subject.Subjects;
 import org.jspecify.annotations.Nullable;
 
 /** What may speak against a server that has introduced itself. */
@@ -26,20 +27,20 @@ final class RouteChecks {
      */
     static @Nullable RouteRefusal refusal(PeerInfo own, PeerInfo said, RouteSettings settings) {
         if (said.serverId().isEmpty()) {
-            return RouteRefusal.silent("INFO without a server id", CloseReason.PROTOCOL_VIOLATION);
+            return RouteRefusal.logged("INFO without a server id", CloseReason.PROTOCOL_VIOLATION);
         }
         if (said.serverId().equals(own.serverId())) {
             return RouteRefusal.silent("Detected route to self", CloseReason.DUPLICATE_ROUTE);
         }
         if (said.serverName().equals(own.serverName())) {
-            return RouteRefusal.silent(
-                    "Remote server has a duplicate name: \"" + said.serverName() + "\"",
+            return RouteRefusal.logged(
+                    "Remote server has a duplicate name: " + Subjects.quote(said.serverName()),
                     CloseReason.DUPLICATE_SERVER_NAME);
         }
         if (!ClusterName.of(own).agreesWith(ClusterName.of(said))) {
-            return RouteRefusal.silent(
-                    "Rejecting connection, cluster name \"" + said.cluster() + "\" does not match \"" + own.cluster()
-                            + "\"",
+            return RouteRefusal.logged(
+                    "Rejecting connection, cluster name " + Subjects.quote(said.cluster()) + " does not match "
+                            + Subjects.quote(own.cluster()),
                     CloseReason.CLUSTER_NAME_CONFLICT);
         }
         boolean isOtherStoring = said.is("jetstream") || said.is(JETSTREAM_FIELD);

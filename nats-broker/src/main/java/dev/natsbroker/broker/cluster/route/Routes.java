@@ -227,7 +227,7 @@ public final class Routes {
             present.connection().requestClose(CloseReason.DUPLICATE_ROUTE);
         }
         if (isNew) {
-            host.log().info(route.connection().label() + "Route connection to server \"" + said.serverName() + "\"");
+            host.log().info(route.connection().label() + "Route connection registered");
             Gossip.spread(route, said, allPeers());
             publishUrls();
         }
