@@ -57,6 +57,18 @@ class RoutePermissionsTest {
     }
 
     @Test
+    void shouldKeepDeniedSubjectsFromAWildcard() {
+        try (RoutePeer peer = join();
+                RawClient client = server.connect()) {
+            peer.send("RS+ $G bar.>\r\n").sync();
+
+            client.send("PUB bar.secret 1\r\nx\r\nPUB bar.open 1\r\nx\r\n").expectSilenceUntilPong();
+
+            peer.expectUntilPong("RMSG $G bar.open 1", "x");
+        }
+    }
+
+    @Test
     void shouldGiveExportedSubjectsOnly() {
         try (RoutePeer peer = join();
                 RawClient client = server.connect()) {

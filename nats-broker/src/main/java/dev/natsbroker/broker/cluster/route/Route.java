@@ -2,7 +2,6 @@ package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.InterestKey;
-import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.cluster.Announcer;
 import dev.natsbroker.broker.cluster.GatewayReplies;
 import dev.natsbroker.broker.cluster.Hashes;
@@ -11,6 +10,7 @@ import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerSession;
 import dev.natsbroker.broker.cluster.PeerSubscription;
 import dev.natsbroker.broker.cluster.UnknownAccounts;
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.PeerGrammar;
 import dev.natsbroker.broker.protocol.PeerInterest;
@@ -54,8 +54,7 @@ final class Route implements PeerSession {
     private PeerGrammar grammar = PeerGrammar.ROUTE;
     private volatile @Nullable PeerInfo peer;
     private volatile byte[] shortName = {};
-    /** What the other server wants to have at most; null if that is not known. */
-    private volatile @Nullable Permissions imports;
+    private volatile PeerPermissions permissions = new PeerPermissions(PeerInfo.empty());
 
     private volatile boolean takesHeaders;
     private volatile boolean takesOrigins;
@@ -117,6 +116,7 @@ final class Route implements PeerSession {
         if (said == null) {
             onMalformed("INFO that is no JSON object");
         } else if (isRegistered) {
+            followPermissions(said);
             routes.owner().run(() -> routes.informed(this, said));
         } else {
             introduced(said);
@@ -128,7 +128,7 @@ final class Route implements PeerSession {
         connection.named(said.serverName());
         shortName =
                 Hashes.shortName(said.serverId(), GatewayReplies.NAME_LENGTH).getBytes(StandardCharsets.US_ASCII);
-        imports = importsOf(said);
+        permissions = new PeerPermissions(said);
         takesHeaders = said.is("headers");
         takesOrigins = said.is("lnocu");
         if (request == null) {
@@ -143,11 +143,17 @@ final class Route implements PeerSession {
         });
     }
 
-    private static @Nullable Permissions importsOf(PeerInfo said) {
-        try {
-            return RouteSettings.permissions(said.rules("import"));
-        } catch (IllegalArgumentException notSubjects) {
-            return null; // it still gets all that it subscribes to
+    /** A nats-server keeps its routes when it reloads its permissions, and says so on each of them once they hold there. */
+    private void followPermissions(PeerInfo said) {
+        PeerInfo known = peer;
+        if (known == null || !known.serverId().equals(said.serverId()) || !said.text("gateway").isEmpty()) {
+            return;
+        }
+        PeerPermissions before = permissions;
+        PeerPermissions now = new PeerPermissions(said);
+        permissions = now;
+        if (now.exportsOtherThan(before)) {
+            accounts.values().forEach(account -> account.announceAgain(announcer, key -> now.exportsNewly(key, before)));
         }
     }
 
@@ -399,8 +405,12 @@ final class Route implements PeerSession {
 
     /** Whether the permissions of both servers let messages with {@code subject} go there. */
     boolean mayCarry(byte[] subject) {
-        Permissions wanted = imports;
-        return wanted != null && wanted.maySubscribe(subject, null) && routes.mayExport(subject, null);
+        return permissions.imports(subject) && routes.mayExport(subject, null);
+    }
+
+    /** Whether the permissions here keep {@code message} from the other server, which has subscribed by a wildcard. */
+    boolean withholds(Message message) {
+        return routes.settings().withholds(message);
     }
 
     /** Whether the other server tells leaf nodes from clients. */

@@ -16,6 +16,7 @@ import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
+import dev.natsbroker.broker.message.Obstacle;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.TracedConnection;
 import dev.natsbroker.broker.protocol.PeerMessage;
@@ -23,6 +24,7 @@ import dev.natsbroker.broker.routing.RouteCache;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.Tracing;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,8 +106,13 @@ final class RouteAccount implements LinkedSink, Announcer.Writer {
     }
 
     @Override
+    public @Nullable Obstacle obstacleTo(Message message) {
+        return route.withholds(message) ? Obstacle.SUBSCRIPTION_DENIES : null;
+    }
+
+    @Override
     public boolean forward(Message message, MessageSource from, QueueNames queues, DeliveryBatch batch) {
-        if (route.isClosing()) {
+        if (route.isClosing() || route.withholds(message)) {
             return false;
         }
         Staging target = link.staging(batch);
@@ -183,6 +190,19 @@ final class RouteAccount implements LinkedSink, Announcer.Writer {
         if (listener == null) {
             listener = announcer.listener(this);
             account.interest().follow(Routes.ANNOUNCED, listener);
+        }
+    }
+
+    /** Tells once more of those among the announced subscriptions that the other server {@code hasMissed}. */
+    void announceAgain(Announcer announcer, Predicate<InterestKey> hasMissed) {
+        if (listener != null) {
+            InterestListener once = announcer.listener((key, count, target) -> {
+                if (hasMissed.test(key)) {
+                    write(key, count, target);
+                }
+            });
+            account.interest().follow(Routes.ANNOUNCED, once);
+            account.interest().unfollow(once);
         }
     }
 

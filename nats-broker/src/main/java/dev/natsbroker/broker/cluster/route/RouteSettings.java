@@ -9,6 +9,7 @@ import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.config.ServerUrl;
 import dev.natsbroker.broker.config.SubjectRules;
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.transport.PeerTls;
 import io.netty.util.NetUtil;
 import java.util.ArrayList;
@@ -52,6 +53,26 @@ record RouteSettings(
         return !Objects.equals(options.login(), before.options.login())
                 || !options.importSubjects().equals(before.options.importSubjects())
                 || !options.exportSubjects().equals(before.options.exportSubjects());
+    }
+
+    /** What this server says first when it connects to another one with {@code login}, without the name of its cluster. */
+    PeerInfo credentials(@Nullable ServerLogin login) {
+        return PeerInfo.empty()
+                .withAlways("echo", true)
+                .withAlways("verbose", false)
+                .withAlways("pedantic", false)
+                .with("user", login == null ? "" : login.user())
+                .with("pass", login == null || login.password() == null ? "" : login.password())
+                .withAlways("tls_required", options.tls() != null)
+                .withAlways("headers", true)
+                .with("name", info.serverId())
+                .with("lnoc", true);
+    }
+
+    /** Whether the subject of {@code message} is denied for export. */
+    boolean withholds(Message message) {
+        return exports.hasSubscribeDeny()
+                && !exports.mayReceive(message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), null);
     }
 
     /** Whether another server may sign in with this user and password. */

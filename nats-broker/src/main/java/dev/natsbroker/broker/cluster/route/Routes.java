@@ -8,7 +8,6 @@ import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerHost;
 import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerSocket;
-import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
@@ -104,6 +103,10 @@ public final class Routes {
 
     // ---- what connections ask on their own loops ----
 
+    RouteSettings settings() {
+        return settings;
+    }
+
     /** What this server says of itself. */
     PeerInfo introduction() {
         return name.addTo(info.get());
@@ -111,17 +114,7 @@ public final class Routes {
 
     /** What this server says first when it connects to another one. */
     PeerInfo credentials(RouteRequest request) {
-        ServerLogin login = request.login();
-        return name.addTo(PeerInfo.empty()
-                .withAlways("echo", true)
-                .withAlways("verbose", false)
-                .withAlways("pedantic", false)
-                .with("user", login == null ? "" : login.user())
-                .with("pass", login == null || login.password() == null ? "" : login.password())
-                .withAlways("tls_required", settings.options().tls() != null)
-                .withAlways("headers", true)
-                .with("name", settings.info().serverId())
-                .with("lnoc", true));
+        return name.addTo(settings.credentials(request.login()));
     }
 
     /** Finds out what speaks against a server that has sent CONNECT, and tells {@code answer}, with null if nothing does; maybe on another thread. */
