@@ -3,10 +3,13 @@ package dev.natsbroker.broker.cluster.route;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.cluster.Hashes;
 import dev.natsbroker.broker.cluster.PeerInfo;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Another server of the cluster, with the connections to it. Owned by the loop of {@link Routes}. */
@@ -15,6 +18,8 @@ final class ClusterPeer {
     private final RouteSettings settings;
     private final boolean isPooled;
     private final Map<RouteSlot, Route> routes = new LinkedHashMap<>();
+    /** The accounts with a connection of their own: those of the configuration, and those that the other server has asked for since. */
+    private final Set<String> pinned = new LinkedHashSet<>();
     /** What the other server has said last. */
     private PeerInfo latest;
 
@@ -28,6 +33,9 @@ final class ClusterPeer {
         this.settings = settings;
         this.isPooled = settings.isPooled() && info.number("route_pool_size") > 0;
         this.latest = info;
+        if (isPooled) {
+            pinned.addAll(settings.pinnedAccounts());
+        }
     }
 
     PeerInfo info() {
@@ -69,7 +77,7 @@ final class ClusterPeer {
         if (!isPooled) {
             return RouteSlot.FIRST;
         }
-        return settings.pinnedAccounts().contains(account)
+        return pinned.contains(account)
                 ? new RouteSlot(0, account)
                 : new RouteSlot(Hashes.poolIndex(account, settings.poolSize()), null);
     }
@@ -80,7 +88,9 @@ final class ClusterPeer {
 
     /** Whether there may be such a connection. */
     boolean hasSlot(RouteSlot slot) {
-        return slots().contains(slot);
+        return slot.account() == null
+                ? slot.index() >= 0 && slot.index() < poolSize()
+                : slot.index() == 0 && pinned.contains(slot.account());
     }
 
     /** The number of connections over which accounts are spread. */
@@ -88,16 +98,18 @@ final class ClusterPeer {
         return isPooled ? Math.max(settings.poolSize(), info.number("route_pool_size")) : 1;
     }
 
-    /** All connections that there should be. */
-    List<RouteSlot> slots() {
-        List<RouteSlot> slots = new ArrayList<>();
-        for (int i = 0; i < poolSize(); i++) {
-            slots.add(new RouteSlot(i, null));
+    /** The connections that carry one account each. */
+    Stream<RouteSlot> pinnedSlots() {
+        return pinned.stream().map(account -> new RouteSlot(0, account));
+    }
+
+    /** Takes {@code account} off the pool, for a connection of its own; returns whether that is a change. */
+    boolean pin(String account) {
+        boolean isChange = isPooled && pinned.add(account);
+        if (isChange) {
+            routes().forEach(route -> route.release(account));
         }
-        if (isPooled) {
-            settings.pinnedAccounts().forEach(account -> slots.add(new RouteSlot(0, account)));
-        }
-        return slots;
+        return isChange;
     }
 
     /** Like {@code request} for the next connection to open; null if there are all, or one is on its way. */
@@ -106,7 +118,9 @@ final class ClusterPeer {
         if (opening != null) {
             return null;
         }
-        opening = slots().stream()
+        // No list: the size of the pool is whatever the other server says.
+        Stream<RouteSlot> pool = IntStream.range(0, poolSize()).mapToObj(index -> new RouteSlot(index, null));
+        opening = Stream.concat(pool, pinnedSlots())
                 .filter(slot -> !routes.containsKey(slot))
                 .findFirst()
                 .map(request::forSlot)

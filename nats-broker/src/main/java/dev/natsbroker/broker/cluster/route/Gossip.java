@@ -59,7 +59,7 @@ final class Gossip {
     private static void tell(ClusterPeer peer, Route way, PeerInfo told) {
         way.tell(told);
         if (RouteChecks.isOfOtherKind(peer.info()) && told.number("route_pool_size") > 0) {
-            peer.slots().stream().filter(slot -> slot.account() != null).forEach(slot -> way.tell(slot.addTo(told)));
+            peer.pinnedSlots().forEach(slot -> way.tell(slot.addTo(told)));
         }
     }
 

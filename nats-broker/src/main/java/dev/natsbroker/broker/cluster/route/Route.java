@@ -201,6 +201,17 @@ final class Route implements PeerSession {
         }
     }
 
+    /** The account gets a connection of its own. Any thread. */
+    void release(String account) {
+        connection.loop().run(() -> {
+            unknown.take(account);
+            RouteAccount carried = accounts.get(account);
+            if (carried != null) {
+                carried.leave(announcer);
+            }
+        });
+    }
+
     // ---- operations ----
 
     @Override

@@ -206,6 +206,20 @@ final class RouteAccount implements LinkedSink, Announcer.Writer {
         }
     }
 
+    /** The account moves to another connection: both servers forget what was said of it on this one. */
+    void leave(Announcer announcer) {
+        InterestListener following = listener;
+        if (following != null) {
+            // It begins before the other one ends, so that no subscription falls between the two.
+            InterestListener withdrawal = announcer.listener((key, count, target) -> write(key, 0, target));
+            account.interest().follow(Routes.ANNOUNCED, withdrawal);
+            account.interest().unfollow(following);
+            account.interest().unfollow(withdrawal);
+            listener = null;
+        }
+        remote.clear();
+    }
+
     @Override
     public void write(InterestKey key, int count, Staging target) {
         if (!route.tells(account, key)) {

@@ -80,6 +80,19 @@ final class RouteChecks {
                         CloseReason.CLUSTER_NAME_CONFLICT);
     }
 
+    /**
+     * Two servers may connect to each other at the same time. Both have to keep the same connection then: the one that the server with the smaller id
+     * has asked for. But one over which both have talked stays.
+     */
+    static boolean isBetter(Route added, Route present, PeerInfo said, RouteSettings settings) {
+        boolean bothAsked = (added.request() == null) != (present.request() == null);
+        if (!bothAsked || present.isConfirmed() || isOfOtherKind(said)) {
+            return false;
+        }
+        boolean isOurIdSmaller = settings.info().serverId().compareTo(said.serverId()) < 0;
+        return isOurIdSmaller == (added.request() != null);
+    }
+
     static RouteRefusal wrongSlot(RouteSlot slot, int poolSize) {
         return slot.account() == null
                 ? RouteRefusal.told(

@@ -16,6 +16,7 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.routing.RouteCache;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.transport.Network;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -42,6 +43,9 @@ public final class Routes {
 
     /** Control lines between servers may be so many times longer than those of clients. */
     private static final int LINE_FACTOR = 16;
+
+    /** The field of INFO by which a nats-server asks to give an account a connection of its own. */
+    private static final String PIN_REQUEST = "route_acc_add_reqid";
 
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** The other server has said why it wants no connection: it may have been too busy, or differ in its configuration. */
@@ -211,7 +215,7 @@ public final class Routes {
             return RouteChecks.wrongSlot(route.slot(), peer.poolSize());
         }
         Route present = peer.at(route.slot());
-        if (present != null && !isBetter(route, present, said)) {
+        if (present != null && !RouteChecks.isBetter(route, present, said, settings)) {
             return RouteRefusal.silent("Duplicate route to " + said.serverName(), CloseReason.DUPLICATE_ROUTE);
         }
         peers.put(peer.id(), peer);
@@ -236,19 +240,6 @@ public final class Routes {
                 Gossip.repeat(peer, allPeers());
             });
         }
-    }
-
-    /**
-     * Two servers may connect to each other at the same time. Both have to keep the same connection then: the one that the server with the smaller id
-     * has asked for. But one over which both have talked stays.
-     */
-    private boolean isBetter(Route added, Route present, PeerInfo said) {
-        boolean bothAsked = (added.request() == null) != (present.request() == null);
-        if (!bothAsked || present.isConfirmed() || RouteChecks.isOfOtherKind(said)) {
-            return false;
-        }
-        boolean isOurIdSmaller = settings.info().serverId().compareTo(said.serverId()) < 0;
-        return isOurIdSmaller == (added.request() != null);
     }
 
     private void takeOver(ClusterName other) {
@@ -348,15 +339,33 @@ public final class Routes {
         }
         if (!said.text("gateway").isEmpty()) {
             events.clusterHeard(said.text("gateway"), said.texts("gateway_urls"));
+        } else if (!said.text(PIN_REQUEST).isEmpty()) {
+            pin(route, sender, said);
         } else if (said.serverId().equals(sender.id())) {
             sender.update(said);
             publishUrls();
         } else if (!isStopped
+                && !said.serverId().isEmpty()
                 && !said.serverId().equals(settings.info().serverId())
                 && !peers.containsKey(said.serverId())) {
             RouteRequest request = Gossip.request(said, settings.options().login());
             dialers.heardOf(request, said.serverId(), settings.implicitAttempts());
         }
+    }
+
+    /** The other server has reloaded, and waits for the answer. It no longer uses the pool for the account, whatever that is. */
+    private void pin(Route route, ClusterPeer sender, PeerInfo said) {
+        String account = said.text("route_account");
+        if (account.isEmpty()) {
+            return; // an answer
+        }
+        if (accounts.find(account) != null && sender.pin(account)) {
+            log().warn(route.connection().label() + "Account " + Subjects.quote(account)
+                    + " has a route of its own until these servers lose each other:"
+                    + " add it to cluster.accounts here, and restart");
+        }
+        route.tell(said.with("route_account", ""));
+        openNext(route.request(), sender, dialer -> dialer.start(0));
     }
 
     private void publishUrls() {
