@@ -10,4 +10,14 @@ import dev.natsbroker.broker.link.LinkLimits;
  * @param pingMax how many PINGs may stay unanswered
  * @param handshakeNanos how long the other server may take to introduce itself
  */
-public record PeerLimits(LinkLimits link, long pingNanos, int pingMax, long handshakeNanos) {}
+public record PeerLimits(LinkLimits link, long pingNanos, int pingMax, long handshakeNanos) {
+    private static final long DEFAULT_MAX_PENDING = 64 << 20;
+
+    /**
+     * The largest message on a route or gateway. {@code max_payload} is a matter of the server that the publisher is connected to. But no server
+     * sends more than may wait for a receiver, and a message is kept in memory until it is whole.
+     */
+    public int maxPayload() {
+        return (int) Math.min(Integer.MAX_VALUE, Math.max(DEFAULT_MAX_PENDING, link.maxPending()));
+    }
+}

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +64,11 @@ public final class RemoteInterest {
         }
     }
 
+    /** Nobody listens there any more but members of queue groups. */
+    public void clearPlain() {
+        clear(key -> key.queue() == null);
+    }
+
     /** The number of subscriptions. */
     public int size() {
         return subscriptions.size();
@@ -94,9 +100,17 @@ public final class RemoteInterest {
 
     /** The connection has ended: forgets everything, many subscriptions in steps. */
     public void clear() {
-        List<Subscription> gone = new ArrayList<>(subscriptions.values());
-        subscriptions.keySet().forEach(budget::release);
-        subscriptions.clear();
+        clear(key -> true);
+    }
+
+    private void clear(Predicate<InterestKey> isGone) {
+        List<Subscription> gone = new ArrayList<>();
+        for (InterestKey key : subscriptions.keySet()) {
+            if (isGone.test(key)) {
+                budget.release(key);
+                gone.add(subscriptions.remove(key));
+            }
+        }
         gone.forEach(Subscription::close); // publishers pass over them from now on
         removeFrom(gone, 0);
     }

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.connection.ClosedClient;
 import dev.natsbroker.broker.runtime.ManualClock;
+import dev.natsbroker.broker.runtime.ServerLog;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -32,6 +33,13 @@ final class EmbeddedServer implements TestServer {
         return new EmbeddedServer(broker, clock);
     }
 
+    /** The same with a log that the test reads. */
+    static EmbeddedServer start(String conf, ServerLog log) {
+        ManualClock clock = new ManualClock(Instant.parse("2026-01-01T00:00:00Z"));
+        return new EmbeddedServer(
+                NatsBroker.builder().options(options(conf)).clock(clock).log(log).start(), clock);
+    }
+
     /** The same on the real clock, for a server that has to come to an arrangement with another process. */
     static EmbeddedServer startInRealTime(String conf) {
         return new EmbeddedServer(NatsBroker.builder().options(options(conf)).start(), new ManualClock(Instant.EPOCH));
@@ -40,6 +48,11 @@ final class EmbeddedServer implements TestServer {
     private static BrokerOptions options(String conf) {
         BrokerOptions base = BrokerOptions.builder().host("127.0.0.1").port(0).build();
         return ConfigLoader.ofProcess(MappingCheck.NONE).loadText(conf, base).options();
+    }
+
+    /** Takes over another configuration. */
+    void reload(String conf) {
+        broker.reload(options(conf));
     }
 
     @Override

@@ -18,13 +18,14 @@ final class GatewayPeer implements AutoCloseable {
     private static final String COMMON =
             "\"server_id\":\"%s\",\"server_name\":\"%s\",\"version\":\"2.15.1\",\"proto\":3,\"go\":\"\",\"host\":\"127.0.0.1\","
                     + "\"port\":%d,\"headers\":true,\"max_payload\":1048576,\"gateway\":\"%s\",\"gateway_urls\":[\"127.0.0.1:%d\"],"
-                    + "\"gateway_url\":\"127.0.0.1:%d\",\"gateway_nrp\":true,\"gateway_iom\":true";
+                    + "\"gateway_url\":\"127.0.0.1:%d\",\"gateway_nrp\":true,\"gateway_iom\":%b";
 
     private final String cluster;
     private final ServerSocket port;
     private final RawClient out;
     private final JsonNode info;
     private RawClient in;
+    private boolean isInterestOnly;
 
     private GatewayPeer(TestServer server, String cluster) {
         try {
@@ -46,7 +47,13 @@ final class GatewayPeer implements AutoCloseable {
 
     /** A server that is linked both ways. */
     static GatewayPeer join(TestServer server, String cluster) {
+        return join(server, cluster, true);
+    }
+
+    /** @param isInterestOnly whether it promises to name all that it wants, as {@code gateway_iom} does */
+    static GatewayPeer join(TestServer server, String cluster, boolean isInterestOnly) {
         GatewayPeer peer = open(server, cluster);
+        peer.isInterestOnly = isInterestOnly;
         peer.send("CONNECT {\"name\":\"" + RoutePeer.id(cluster) + "\",\"gateway\":\"" + cluster + "\"}\r\n");
         peer.send("INFO {" + peer.description() + "}\r\n");
         peer.acceptBack();
@@ -55,10 +62,14 @@ final class GatewayPeer implements AutoCloseable {
 
     private String description() {
         int number = port.getLocalPort();
-        return COMMON.formatted(RoutePeer.id(cluster), "S" + cluster, number, cluster, number, number);
+        return COMMON.formatted(RoutePeer.id(cluster), "S" + cluster, number, cluster, number, number, isInterestOnly);
     }
 
-    private void acceptBack() {
+    /** Takes the connection by which messages come here. */
+    void acceptBack() {
+        if (in != out) {
+            in.close();
+        }
         try {
             in = RawClient.of(port.accept());
         } catch (IOException e) {
@@ -131,6 +142,11 @@ final class GatewayPeer implements AutoCloseable {
                 lines.add(line);
             }
         }
+    }
+
+    /** The connection by which messages come here. */
+    RawClient incoming() {
+        return in;
     }
 
     /** What the server sends until it closes the connection that was opened here. */

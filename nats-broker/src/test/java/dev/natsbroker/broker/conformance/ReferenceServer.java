@@ -171,6 +171,11 @@ public final class ReferenceServer implements TestServer {
         return ask("/varz").path("slow_consumers").asLong();
     }
 
+    /** Whether {@code account} has a route of its own now. */
+    boolean hasRouteOf(String account) {
+        return ask("/routez").path("routes").findValuesAsString("account").contains(account);
+    }
+
     private JsonNode ask(String page) {
         try {
             HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + monitorPort + page))
@@ -188,8 +193,18 @@ public final class ReferenceServer implements TestServer {
 
     @Override
     public void enterLameDuckMode() {
+        signal("-USR2");
+    }
+
+    /** Has the server read its configuration again, with {@code after} in the place of {@code before}; does not wait for it. */
+    void reloadWith(String before, String after) throws IOException {
+        Files.writeString(conf, Files.readString(conf).replace(before, after));
+        signal("-HUP");
+    }
+
+    private void signal(String signal) {
         try {
-            new ProcessBuilder("kill", "-USR2", Long.toString(process.pid()))
+            new ProcessBuilder("kill", signal, Long.toString(process.pid()))
                     .start()
                     .waitFor();
         } catch (IOException e) {

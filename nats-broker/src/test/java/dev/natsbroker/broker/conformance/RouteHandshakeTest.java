@@ -119,7 +119,7 @@ class RouteHandshakeTest {
             JsonNode told = RawClient.parseInfo(line.endsWith(" ") ? line : line + " ");
 
             assertThat(told.path("server_id").asString()).isEqualTo(RoutePeer.id("C"));
-            assertThat(told.path("ip").asString()).isEqualTo("nats-route://127.0.0.1:1/");
+            assertThat(told.path("ip").asString()).isEqualTo("nats-route://127.0.0.1:0/");
             assertThat(told.path("connect_urls").get(0).asString()).isEqualTo("10.0.0.3:4222");
             assertThat(told.has("nonce")).isFalse();
         }

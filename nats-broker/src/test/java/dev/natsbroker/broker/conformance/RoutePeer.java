@@ -23,6 +23,18 @@ final class RoutePeer implements AutoCloseable {
         this.info = socket.readInfo();
     }
 
+    private RoutePeer(RawClient accepted, String name, String fields) {
+        this.socket = accepted;
+        assertThat(socket.readLine()).startsWith("CONNECT {");
+        sendInfo(name, fields);
+        this.info = RawClient.parseInfo(socket.readLine().stripTrailing() + " ");
+    }
+
+    /** A server that the one under test has connected to, and that has exchanged INFO with it. */
+    static RoutePeer accept(PeerListener port, String name, String fields) {
+        return new RoutePeer(port.accept(), name, fields);
+    }
+
     /** A server that has read INFO and sent nothing. */
     static RoutePeer open(TestServer server) {
         return new RoutePeer(server.clusterPort());
@@ -48,9 +60,10 @@ final class RoutePeer implements AutoCloseable {
     /** @param fields further fields, which win over the usual ones, each with a comma before it */
     RoutePeer sendInfo(String name, String fields) {
         String headers = fields.contains("\"headers\"") ? "" : ",\"headers\":true";
+        String port = fields.contains("\"port\"") ? "" : ",\"port\":0"; // nobody can be there
         return send("INFO {\"server_id\":\"" + id(name) + "\",\"server_name\":\"" + name
-                + "\",\"version\":\"2.15.1\",\"proto\":3,\"go\":\"go1.27.2\",\"host\":\"127.0.0.1\",\"port\":1"
-                + headers + ",\"max_payload\":1048576,\"cluster\":\"" + CLUSTER + "\"" + fields + "}\r\n");
+                + "\",\"version\":\"2.15.1\",\"proto\":3,\"go\":\"go1.27.2\",\"host\":\"127.0.0.1\""
+                + port + headers + ",\"max_payload\":1048576,\"cluster\":\"" + CLUSTER + "\"" + fields + "}\r\n");
     }
 
     /** The public key of the server {@code name}. */
@@ -101,6 +114,11 @@ final class RoutePeer implements AutoCloseable {
                 return line;
             }
         }
+    }
+
+    /** The socket, for what the other methods leave out. */
+    RawClient socket() {
+        return socket;
     }
 
     /** What the server sends until it closes the connection. */

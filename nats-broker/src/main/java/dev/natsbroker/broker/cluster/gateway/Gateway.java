@@ -69,7 +69,7 @@ abstract class Gateway implements PeerSession {
 
     @Override
     public int maxPayload() {
-        return Integer.MAX_VALUE; // the server that a client is connected to has looked at it
+        return gateways.maxPayload();
     }
 
     @Override

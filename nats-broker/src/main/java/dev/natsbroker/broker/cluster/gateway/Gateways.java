@@ -116,6 +116,10 @@ public final class Gateways {
         return settings.maxControlLine() * LINE_FACTOR;
     }
 
+    int maxPayload() {
+        return settings.limits().maxPayload();
+    }
+
     Collection<Account> accounts() {
         return accounts.all();
     }
@@ -245,7 +249,8 @@ public final class Gateways {
     }
 
     /** There is a cluster {@code name} with these servers. Any thread. */
-    public void heard(String name, List<String> urls) {
+    public void heard(String name, List<String> addresses) {
+        List<String> urls = addresses.stream().filter(RemoteCluster::isAddress).toList();
         if (name.isEmpty() || name.equals(name()) || urls.isEmpty() || !isWelcome(name)) {
             return;
         }

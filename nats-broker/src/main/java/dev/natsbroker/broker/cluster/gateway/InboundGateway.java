@@ -41,6 +41,7 @@ final class InboundGateway extends Gateway {
     private final MessageSource source;
     private final Announcer announcer;
     private final Map<String, Followed> followed = new HashMap<>();
+    private final UnwantedAccounts unwanted;
     private boolean hasConnected;
     private volatile @Nullable PeerInfo peer;
     /** The account of the last message, and its receivers; null if this server does not have it. */
@@ -55,6 +56,7 @@ final class InboundGateway extends Gateway {
         super(connection, gateways);
         this.source = MessageSource.ofServer(ConnectionKind.GATEWAY, null, gateways.queuesOf(connection.loop()));
         this.announcer = new Announcer(connection.link());
+        this.unwanted = new UnwantedAccounts(connection);
     }
 
     @Override
@@ -129,8 +131,9 @@ final class InboundGateway extends Gateway {
         }
         if (before != null) { // the account was taken out of the configuration, and came back as another one
             before.account().interest().unfollow(before.listener());
-            latestName = null;
         }
+        latestName = null; // it may have been unknown, or the one before
+        unwanted.welcome(account.name());
         connection()
                 .send(gateways().command(Gateways.ALL_INTEREST_BEGINS, account).line("INFO"));
         connection().flush();
@@ -206,7 +209,11 @@ final class InboundGateway extends Gateway {
         }
         byte[] name = received.account();
         latestName = name;
-        Account account = name == null ? null : gateways().account(new String(name, StandardCharsets.UTF_8));
+        String text = name == null ? "" : new String(name, StandardCharsets.UTF_8);
+        Account account = gateways().account(text);
+        if (account == null) {
+            unwanted.refuse(text);
+        }
         latest = account == null ? null : connection().loop().router().cacheOf(account);
         return latest;
     }

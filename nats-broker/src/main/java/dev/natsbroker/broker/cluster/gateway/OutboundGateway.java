@@ -136,10 +136,10 @@ final class OutboundGateway extends Gateway {
     public void onAccountInterest(byte[] account, boolean isWanted) {
         String name = new String(account, StandardCharsets.UTF_8);
         GatewayLink link = links.get(name);
-        if (!isWanted) {
-            unknown.take(name);
+        if (!isWanted) { // queue groups are always named one by one, also when they end
+            unknown.take(name).stream().filter(kept -> kept.queue() != null).forEach(this::onInterest);
             if (link != null) {
-                link.remote().clear();
+                link.remote().clearPlain();
             }
         }
     }

@@ -86,13 +86,23 @@ final class RemoteCluster implements Dialer.Target {
     void learn(List<String> addresses) {
         List<ServerUrl> all = new ArrayList<>(configured);
         ServerLogin login = current.login();
-        for (String address : addresses) {
+        for (String address : addresses.stream().filter(RemoteCluster::isAddress).toList()) {
             ServerUrl url = ServerUrl.parse(address).withLogin(login);
             if (all.stream().noneMatch(known -> known.isAt(url))) {
                 all.add(url);
             }
         }
         urls = List.copyOf(all);
+    }
+
+    /** Whether what another server has told is of use; one bad entry must not cost the connection. */
+    static boolean isAddress(String text) {
+        try {
+            ServerUrl.parse(text);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
     }
 
     // ---- the dialer ----

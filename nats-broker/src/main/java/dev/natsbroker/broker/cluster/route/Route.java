@@ -15,7 +15,6 @@ import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.PeerGrammar;
 import dev.natsbroker.broker.protocol.PeerInterest;
 import dev.natsbroker.broker.protocol.PeerMessage;
-import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
@@ -226,7 +225,7 @@ final class Route implements PeerSession {
 
     @Override
     public int maxPayload() {
-        return Integer.MAX_VALUE; // the server that a client is connected to has looked at it
+        return routes.settings().limits().maxPayload();
     }
 
     @Override
@@ -259,7 +258,7 @@ final class Route implements PeerSession {
 
     @Override
     public void onAccountInterest(byte[] account, boolean isWanted) {
-        onViolation(ProtocolError.UNKNOWN_OPERATION);
+        // It means something between clusters only; a nats-server passes over it as well.
     }
 
     @Override
