@@ -8,6 +8,11 @@ public final class InterestBudget {
     /** About what the objects and index entries of one subscription take. */
     private static final int ENTRY_BYTES = 400;
 
+    /** The index has a node for each token of a subject with wildcards. */
+    private static final int TOKEN_BYTES = 200;
+    /** So many of them are shared with other subjects as a rule, or are part of {@link #ENTRY_BYTES}. */
+    private static final int FREE_TOKENS = 4;
+
     private final InterestMemory.Share share;
 
     InterestBudget(InterestMemory.Share share) {
@@ -29,7 +34,17 @@ public final class InterestBudget {
     }
 
     private static int bytesOf(InterestKey key) {
-        return ENTRY_BYTES + key.subject().length + lengthOf(key.queue()) + lengthOf(key.origin());
+        return ENTRY_BYTES + bytesOf(key.subject()) + lengthOf(key.queue()) + lengthOf(key.origin());
+    }
+
+    private static int bytesOf(byte[] subject) {
+        int tokens = 1;
+        boolean hasWildcard = false;
+        for (byte each : subject) {
+            tokens += each == '.' ? 1 : 0;
+            hasWildcard |= each == '*' || each == '>';
+        }
+        return hasWildcard ? 2 * subject.length + Math.max(0, tokens - FREE_TOKENS) * TOKEN_BYTES : subject.length;
     }
 
     private static int lengthOf(byte @Nullable [] name) {

@@ -137,17 +137,23 @@ class LittleMemoryTest {
                 RawClient modest = route(broker, "modest")) {
             modest.send(interest("RS+ $G", 0));
 
-            for (int i = 0; i < 4; i++) { // each of them fits, and two do not
+            for (int i = 0; i < 3; i++) { // each of them fits, and two do not
                 RawClient next = route(broker, "large" + i);
                 large.add(next);
-                for (int first = 0; first < 80_000; first += 1_000) {
-                    next.send(interest("RS+ $G", i * 80_000 + first));
+                for (int number = 0; number < 3_000; number++) {
+                    next.send("RS+ $G " + number + "." + "s".repeat(10_000) + "\r\n");
                 }
                 assertThat(next.send("PING\r\n").readUntil("PONG")).doesNotContain("-ERR");
             }
 
-            for (RawClient earlier : large.subList(0, 3)) {
+            for (RawClient earlier : large.subList(0, 2)) {
                 assertThat(earlier.readUntilClosed()).contains("-ERR 'Maximum Subscriptions Exceeded");
+            }
+            try (RawClient deep = route(broker, "deep")) { // each token of these is a node of the index
+                for (int number = 0; number < 100; number++) {
+                    deep.trySend(("RS+ $G " + number + ".t".repeat(30_000) + ".*\r\n").getBytes(StandardCharsets.US_ASCII));
+                }
+                deep.drainUntilClosed();
             }
             assertThat(modest.send("PING\r\n").readUntil("PONG")).doesNotContain("-ERR");
         } finally {
