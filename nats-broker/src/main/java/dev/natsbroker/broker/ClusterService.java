@@ -42,6 +42,7 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
     private final @Nullable GatewayService gateways;
     /** Where other clusters reach this server. */
     private volatile List<String> ownGatewayUrls = List.of();
+    private volatile List<String> othersGatewayUrls = List.of();
 
     private volatile Addresses own = Addresses.NONE;
     private volatile Addresses others = Addresses.NONE;
@@ -259,6 +260,14 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
     }
 
     @Override
+    public void gatewayUrlsChanged(List<String> urls) {
+        othersGatewayUrls = urls;
+        if (gateways != null) {
+            gateways.gateways().urlsChanged();
+        }
+    }
+
+    @Override
     public void clusterHeard(String name, List<String> urls) {
         if (gateways != null) {
             gateways.gateways().heard(name, urls);
@@ -267,8 +276,7 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
 
     @Override
     public List<String> gatewayUrls() {
-        List<String> ofOthers = routes == null ? List.of() : routes.routes().said("gateway_url");
-        return Stream.concat(ownGatewayUrls.stream(), ofOthers.stream())
+        return Stream.concat(ownGatewayUrls.stream(), othersGatewayUrls.stream())
                 .distinct()
                 .toList();
     }
@@ -276,14 +284,26 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
     @Override
     public void clusterFound(String name, List<String> urls) {
         if (routes != null) {
-            routes.routes()
-                    .tell(PeerInfo.empty()
-                            .with("server_id", "GW" + broker.serverId())
-                            .with("server_name", broker.serverName())
-                            .with("gateway", name)
-                            .with("gateway_urls", urls)
-                            .with("gateway_cmd", 1));
+            routes.routes().tell(newsOf(name, urls));
         }
+    }
+
+    @Override
+    public List<PeerInfo> otherClusters() {
+        List<PeerInfo> news = new ArrayList<>();
+        if (gateways != null) {
+            gateways.gateways().known().forEach((name, urls) -> news.add(newsOf(name, urls)));
+        }
+        return news;
+    }
+
+    private PeerInfo newsOf(String cluster, List<String> urls) {
+        return PeerInfo.empty()
+                .with("server_id", "GW" + broker.serverId())
+                .with("server_name", broker.serverName())
+                .with("gateway", cluster)
+                .with("gateway_urls", urls)
+                .with("gateway_cmd", 1);
     }
 
     @Override

@@ -257,7 +257,7 @@ public final class Gateways {
         owner.run(() -> {
             RemoteCluster known = remotes.get(name);
             if (known != null) {
-                known.learn(urls);
+                known.hearOf(urls);
             } else if (!isStopped) {
                 add(name, urls.stream().map(ServerUrl::parse).toList(), false)
                         .dialer()
@@ -321,6 +321,20 @@ public final class Gateways {
                 .map(RemoteCluster::connection)
                 .filter(Objects::nonNull)
                 .forEach(gateway -> gateway.connection().loop().run(() -> gateway.renew(account)));
+    }
+
+    /** A server has joined or left this cluster: tells the others where they can connect when this one is gone. Any thread. */
+    public void urlsChanged() {
+        for (InboundGateway gateway : inbound) {
+            gateway.connection().loop().run(gateway::introduceAgain);
+        }
+    }
+
+    /** The other clusters by their names, with the addresses of their servers. Any thread. */
+    public Map<String, List<String>> known() {
+        Map<String, List<String>> known = new TreeMap<>();
+        remotes.forEach((name, remote) -> known.put(name, remote.addresses()));
+        return known;
     }
 
     /** Learns of requests from other clusters, whose replies have to go there. */

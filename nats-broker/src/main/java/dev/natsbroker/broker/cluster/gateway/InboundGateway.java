@@ -42,6 +42,7 @@ final class InboundGateway extends Gateway {
     private final Announcer announcer;
     private final Map<String, Followed> followed = new HashMap<>();
     private final UnwantedAccounts unwanted;
+    private List<String> toldUrls = List.of();
     private boolean hasConnected;
     private volatile @Nullable PeerInfo peer;
     /** The account of the last message, and its receivers; null if this server does not have it. */
@@ -61,7 +62,21 @@ final class InboundGateway extends Gateway {
 
     @Override
     public void opened() {
-        connection().send(gateways().introduction().line("INFO"));
+        introduce();
+    }
+
+    private void introduce() {
+        PeerInfo introduction = gateways().introduction();
+        toldUrls = introduction.texts("gateway_urls");
+        connection().send(introduction.line("INFO"));
+    }
+
+    /** Tells the other server if this cluster has other servers than it was told. */
+    void introduceAgain() {
+        if (!isClosing() && !toldUrls.equals(gateways().events().gatewayUrls())) {
+            introduce();
+            connection().flush();
+        }
     }
 
     @Override
@@ -113,6 +128,7 @@ final class InboundGateway extends Gateway {
         }
         peer = said;
         gateways().joined(this, name, said.texts("gateway_urls"));
+        introduceAgain(); // a server may have joined during the handshake
         connection().established();
         gateways().accounts().forEach(this::announce);
         connection().ping();

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.config.ServerUrl;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Another cluster, and the connection by which messages go there. Owned by the loop of {@link Gateways}, but for what says otherwise. */
@@ -82,7 +83,14 @@ final class RemoteCluster implements Dialer.Target {
         connection = established;
     }
 
-    /** More of its servers are known. */
+    /** Others have told of its servers. They may know fewer, and while there is a connection the cluster tells of them itself. */
+    void hearOf(List<String> told) {
+        if (connection == null) {
+            learn(Stream.concat(addresses().stream(), told.stream()).toList());
+        }
+    }
+
+    /** These are its servers, beside the configured ones. */
     void learn(List<String> addresses) {
         List<ServerUrl> all = new ArrayList<>(configured);
         ServerLogin login = current.login();

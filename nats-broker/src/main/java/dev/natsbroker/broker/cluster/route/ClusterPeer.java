@@ -144,9 +144,12 @@ final class ClusterPeer {
         return isChange;
     }
 
-    /** The addresses in a field of INFO; none of a server that is about to end. */
+    /** The address or addresses in a field of INFO; none of a server that is about to end. */
     List<String> urls(String field) {
-        return isLeaving() ? List.of() : latest.texts(field);
+        if (isLeaving()) {
+            return List.of();
+        }
+        return latest.text(field).isEmpty() ? latest.texts(field) : List.of(latest.text(field));
     }
 
     /** The other server has told something new of itself. */

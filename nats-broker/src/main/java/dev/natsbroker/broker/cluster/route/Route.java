@@ -169,6 +169,9 @@ final class Route implements PeerSession {
         if (request != null) {
             connection.send(request.addTo(routes.introduction()).line("INFO"));
         }
+        if (slot.equals(RouteSlot.FIRST)) {
+            routes.events().otherClusters().forEach(news -> connection.send(news.line("INFO")));
+        }
         connection.established();
         connection.flush(); // INFO leaves before what follows it
         // Before decoding goes on: a request could otherwise leave ahead of the interest in its reply.

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.cluster.route;
 
+import dev.natsbroker.broker.cluster.PeerInfo;
 import java.util.List;
 
 /** What the rest of the server has to know of the cluster. Called on one event loop; must not wait. */
@@ -13,6 +14,12 @@ public interface RouteEvents {
 
     /** Leaf nodes may connect to these addresses of other servers, too. */
     void leafNodeUrlsChanged(List<String> urls);
+
+    /** Other clusters may connect to these addresses of other servers, too. */
+    void gatewayUrlsChanged(List<String> urls);
+
+    /** What a server that joins the cluster is told of other clusters. Any thread. */
+    List<PeerInfo> otherClusters();
 
     /** Another server of the cluster has heard of another cluster, and where that is. */
     void clusterHeard(String name, List<String> urls);

@@ -107,6 +107,10 @@ public final class Routes {
 
     // ---- what connections ask on their own loops ----
 
+    RouteEvents events() {
+        return events;
+    }
+
     RouteSettings settings() {
         return settings;
     }
@@ -371,6 +375,7 @@ public final class Routes {
     private void publishUrls() {
         events.clientUrlsChanged(urlsOfPeers("connect_urls"), urlsOfPeers("ws_connect_urls"));
         events.leafNodeUrlsChanged(urlsOfPeers("leafnode_urls"));
+        events.gatewayUrlsChanged(urlsOfPeers("gateway_url"));
     }
 
     private List<String> urlsOfPeers(String field) {
