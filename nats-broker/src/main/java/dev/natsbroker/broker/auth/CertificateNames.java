@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * addresses, DNS names and URIs of the subject's alternative names; the subject as a distinguished name; then two texts
  * of the subject, the first only if it has domain components.
  */
-final class CertificateNames {
+public final class CertificateNames {
     /** The attributes that a distinguished name may have here; with another one it is not looked up as such. */
     private static final Map<String, String> KEYWORDS = Map.of(
             "2.5.4.3", "CN",
@@ -54,6 +54,12 @@ final class CertificateNames {
             }
             subjectTexts.add(text);
         }
+    }
+
+    /** Whether {@code name} is an alternative name of {@code certificate}, or a text of its subject. */
+    public static boolean has(X509Certificate certificate, String name) {
+        CertificateNames names = new CertificateNames(certificate);
+        return names.alternativeNames.contains(name) || names.subjectTexts.contains(name);
     }
 
     List<String> alternativeNames() {

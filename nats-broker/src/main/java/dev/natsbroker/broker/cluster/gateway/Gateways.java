@@ -13,6 +13,7 @@ import dev.natsbroker.broker.config.GatewayOptions;
 import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.config.ServerUrl;
 import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ProtocolError;
@@ -187,19 +188,19 @@ public final class Gateways {
     }
 
     /** Finds out what speaks against a server that has sent CONNECT, and tells {@code answer}, with null if nothing does; maybe on another thread. */
-    void check(PeerInfo connect, Consumer<@Nullable String> answer) {
-        if (settings.isLoginSlow()) {
-            host.slowLogins().execute(() -> answer.accept(refusalOf(connect)));
+    void check(PeerInfo connect, @Nullable TlsInfo tls, Consumer<@Nullable String> answer) {
+        if (settings.login().isSlow()) {
+            host.slowLogins().execute(() -> answer.accept(refusalOf(connect, tls)));
         } else {
-            answer.accept(refusalOf(connect));
+            answer.accept(refusalOf(connect, tls));
         }
     }
 
-    private @Nullable String refusalOf(PeerInfo connect) {
+    private @Nullable String refusalOf(PeerInfo connect, @Nullable TlsInfo tls) {
         if (connect.text("gateway").isEmpty()) {
             return "attempted to connect to gateway port";
         }
-        return settings.admits(connect.text("user"), connect.text("pass"))
+        return settings.login().admits(connect, tls)
                 ? null
                 : ProtocolError.AUTHORIZATION_VIOLATION.text();
     }

@@ -95,7 +95,7 @@ final class Route implements PeerSession {
             return;
         }
         isDeciding = true;
-        routes.check(said, refusal -> connection.loop().run(() -> checked(refusal)));
+        routes.check(said, connection.tls(), refusal -> connection.loop().run(() -> checked(refusal)));
     }
 
     private void checked(@Nullable RouteRefusal refusal) {

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.subject.Subjects;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +60,7 @@ final class RouteChecks {
     }
 
     /** What speaks against a server that has sent {@code connect}, or null. */
-    static @Nullable RouteRefusal refusalOfConnect(PeerInfo connect, RouteSettings settings, ClusterName name) {
+    static @Nullable RouteRefusal refusalOfConnect(PeerInfo connect, @Nullable TlsInfo tls, RouteSettings settings, ClusterName name) {
         if (!connect.text("lang").isEmpty()) {
             return RouteRefusal.told("attempted to connect to route port", CloseReason.WRONG_PORT);
         }
@@ -68,7 +69,7 @@ final class RouteChecks {
                     "Rejecting connection from gateway \"" + connect.text("gateway") + "\" on the Route port",
                     CloseReason.WRONG_PORT);
         }
-        if (!settings.admits(connect.text("user"), connect.text("pass"))) {
+        if (!settings.login().admits(connect, tls)) {
             return RouteRefusal.told("Authorization Violation", CloseReason.AUTHENTICATION_FAILURE);
         }
         ClusterName other = ClusterName.of(connect);

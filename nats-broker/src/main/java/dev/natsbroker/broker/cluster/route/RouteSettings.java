@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.cluster.route;
 
-import dev.natsbroker.broker.auth.Password;
 import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerLimits;
+import dev.natsbroker.broker.cluster.PeerLogin;
 import dev.natsbroker.broker.config.ClusterOptions;
 import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.config.ServerLogin;
@@ -75,16 +75,9 @@ record RouteSettings(
                 && !exports.mayReceive(message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), null);
     }
 
-    /** Whether another server may sign in with this user and password. */
-    boolean admits(String user, String password) {
-        ServerLogin wanted = options.login();
-        return wanted == null || wanted.user().equals(user) && new Password(wanted.password()).matches(password);
-    }
-
-    /** Whether {@link #admits} takes so long that it must be kept off the event loops. */
-    boolean isLoginSlow() {
-        ServerLogin wanted = options.login();
-        return wanted != null && new Password(wanted.password()).isExpensive();
+    /** How other servers sign in. */
+    PeerLogin login() {
+        return new PeerLogin(options.login(), options.tls());
     }
 
     /**

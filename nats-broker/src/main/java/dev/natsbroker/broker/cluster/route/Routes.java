@@ -9,6 +9,7 @@ import dev.natsbroker.broker.cluster.PeerHost;
 import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerSocket;
 import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.QueueNames;
@@ -24,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -126,12 +128,9 @@ public final class Routes {
     }
 
     /** Finds out what speaks against a server that has sent CONNECT, and tells {@code answer}, with null if nothing does; maybe on another thread. */
-    void check(PeerInfo connect, Consumer<@Nullable RouteRefusal> answer) {
-        if (settings.isLoginSlow()) {
-            host.slowLogins().execute(() -> answer.accept(RouteChecks.refusalOfConnect(connect, settings, name)));
-        } else {
-            answer.accept(RouteChecks.refusalOfConnect(connect, settings, name));
-        }
+    void check(PeerInfo connect, @Nullable TlsInfo tls, Consumer<@Nullable RouteRefusal> answer) {
+        Executor checker = settings.login().isSlow() ? host.slowLogins() : Runnable::run;
+        checker.execute(() -> answer.accept(RouteChecks.refusalOfConnect(connect, tls, settings, name)));
     }
 
     /** Whether this server tells others of its own subscriptions with this subject and queue group. */
