@@ -49,6 +49,12 @@ final class TlsReader {
 
     /** The same for a port of other servers: all of them have to show a certificate. */
     TlsOptions readForServers(ConfigValue block) {
+        block.map().forEach((key, value) -> {
+            if (key.equalsIgnoreCase("verify_cert_and_check_known_urls") && flag(key, value)) {
+                throw value.error(GoFormat.quote(key) + " is not supported by this version:"
+                        + " name the other servers by verify_and_map or pinned_certs instead");
+            }
+        });
         return read(block).toBuilder().verify(true).build();
     }
 
