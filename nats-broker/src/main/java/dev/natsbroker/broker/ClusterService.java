@@ -42,6 +42,7 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
     private final @Nullable GatewayService gateways;
     /** Where other clusters reach this server. */
     private volatile List<String> ownGatewayUrls = List.of();
+
     private volatile List<String> othersGatewayUrls = List.of();
 
     private volatile Addresses own = Addresses.NONE;

@@ -50,7 +50,8 @@ final class InterestMemory {
                 if (total <= bytesMax) {
                     return true;
                 }
-                // It holds at least the new bytes, so one is enough. They count as free at once, or a second one would end meanwhile.
+                // It holds at least the new bytes, so one is enough. They count as free at once, or a second one would
+                // end meanwhile.
                 largest = Collections.max(holders, Comparator.comparingLong(share -> share.held));
                 largest.close();
             } finally {

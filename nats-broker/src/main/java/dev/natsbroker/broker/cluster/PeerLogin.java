@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param wanted the configured user; null if there is none
  * @param tls the TLS of the port; null for plain text
  */
-public record PeerLogin(@Nullable ServerLogin wanted, @Nullable TlsOptions tls) {
+public record PeerLogin(
+        @Nullable ServerLogin wanted, @Nullable TlsOptions tls) {
 
     /** Whether a server may sign in that has sent {@code connect}, after {@code handshake} if there was one. */
     public boolean admits(PeerInfo connect, @Nullable TlsInfo handshake) {

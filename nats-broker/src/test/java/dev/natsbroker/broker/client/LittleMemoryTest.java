@@ -151,7 +151,8 @@ class LittleMemoryTest {
             }
             try (RawClient deep = route(broker, "deep")) { // each token of these is a node of the index
                 for (int number = 0; number < 100; number++) {
-                    deep.trySend(("RS+ $G " + number + ".t".repeat(30_000) + ".*\r\n").getBytes(StandardCharsets.US_ASCII));
+                    deep.trySend(
+                            ("RS+ $G " + number + ".t".repeat(30_000) + ".*\r\n").getBytes(StandardCharsets.US_ASCII));
                 }
                 deep.drainUntilClosed();
             }

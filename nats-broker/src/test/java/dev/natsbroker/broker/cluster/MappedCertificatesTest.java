@@ -21,7 +21,8 @@ class MappedCertificatesTest {
                 listen: "127.0.0.1:-1"
                 authorization { user: "%s", timeout: 30 }
                 tls { cert_file: '%s', key_file: '%s', ca_file: '%s', verify_and_map: true, timeout: 30 }
-                """.formatted(user, TlsFiles.path("peer.pem"), TlsFiles.path("peer-key.pem"), TlsFiles.path("peer-ca.pem"));
+                """.formatted(
+                        user, TlsFiles.path("peer.pem"), TlsFiles.path("peer-key.pem"), TlsFiles.path("peer-ca.pem"));
     }
 
     /** Returns a server that wants {@code user}, and has another one connect to it that claims {@code claimed}. */

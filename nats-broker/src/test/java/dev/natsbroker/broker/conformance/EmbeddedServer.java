@@ -37,7 +37,12 @@ final class EmbeddedServer implements TestServer {
     static EmbeddedServer start(String conf, ServerLog log) {
         ManualClock clock = new ManualClock(Instant.parse("2026-01-01T00:00:00Z"));
         return new EmbeddedServer(
-                NatsBroker.builder().options(options(conf)).clock(clock).log(log).start(), clock);
+                NatsBroker.builder()
+                        .options(options(conf))
+                        .clock(clock)
+                        .log(log)
+                        .start(),
+                clock);
     }
 
     /** The same on the real clock, for a server that has to come to an arrangement with another process. */

@@ -45,7 +45,8 @@ class MixedGatewaysTest {
     MixedGatewaysTest(boolean isEastOurs) {
         this.isEastOurs = isEastOurs;
         east = start(isEastOurs, "east", "", -1, "");
-        west = start(!isEastOurs, "west", "", -1, "{ name: east, url: \"nats://127.0.0.1:" + east.gatewayPort() + "\" }");
+        west = start(
+                !isEastOurs, "west", "", -1, "{ name: east, url: \"nats://127.0.0.1:" + east.gatewayPort() + "\" }");
     }
 
     private TestServer start(boolean isOurs, String cluster, String routes, int port, String gateways) {

@@ -70,7 +70,9 @@ class PinnedAccountsTest {
 
             pool.send(PIN_AD);
 
-            assertThat(awaitConfirmation(pool)).contains("\"route_acc_add_reqid\":\"R1\"").doesNotContain("route_account");
+            assertThat(awaitConfirmation(pool))
+                    .contains("\"route_acc_add_reqid\":\"R1\"")
+                    .doesNotContain("route_account");
             try (RoutePeer pinned = RoutePeer.open(server).sendConnect("B", "").sendInfo("B", only("AD"))) {
                 assertThat(pinned.send("RS+ out\r\n").linesUntilPong()).contains("RS+ in");
                 pool.sync();

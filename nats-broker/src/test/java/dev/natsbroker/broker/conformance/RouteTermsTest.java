@@ -34,7 +34,8 @@ class RouteTermsTest {
     @ParameterizedTest
     @ValueSource(strings = {"accept", "s2_auto", "s2_fast", "s2_best"})
     void shouldDeclineCompression(String mode) {
-        try (TestServer server = TestServer.start(NAMED.replace(" }", TestServer.isReference() ? ", compression: off }" : " }"));
+        try (TestServer server = TestServer.start(
+                        NAMED.replace(" }", TestServer.isReference() ? ", compression: off }" : " }"));
                 RawClient client = server.connect();
                 RoutePeer peer = RoutePeer.join(server, "B", ",\"compression\":\"" + mode + "\"")) {
             client.send("SUB foo 1\r\n").expectSilenceUntilPong();
@@ -82,7 +83,8 @@ class RouteTermsTest {
     @CsvSource({"!, false", "~, true"})
     void shouldTakeOverAConfiguredOrGreaterClusterNameAndEndOtherRoutes(String name, boolean isDynamic) {
         try (TestServer server = TestServer.start(UNNAMED);
-                RoutePeer before = introduce(server, "B", "B", clusterOf(server), true).sync();
+                RoutePeer before =
+                        introduce(server, "B", "B", clusterOf(server), true).sync();
                 RoutePeer winner = introduce(server, "C", "C", name, isDynamic).sync();
                 RoutePeer after = RoutePeer.open(server)) {
             assertThat(before.info().path("cluster_dynamic").asBoolean()).isTrue();

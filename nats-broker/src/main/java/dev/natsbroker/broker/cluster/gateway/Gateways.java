@@ -200,9 +200,7 @@ public final class Gateways {
         if (connect.text("gateway").isEmpty()) {
             return "attempted to connect to gateway port";
         }
-        return settings.login().admits(connect, tls)
-                ? null
-                : ProtocolError.AUTHORIZATION_VIOLATION.text();
+        return settings.login().admits(connect, tls) ? null : ProtocolError.AUTHORIZATION_VIOLATION.text();
     }
 
     /** Whether servers of the cluster {@code name} may connect. */

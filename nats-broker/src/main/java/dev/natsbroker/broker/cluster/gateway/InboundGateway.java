@@ -91,7 +91,8 @@ final class InboundGateway extends Gateway {
             return;
         }
         decide();
-        gateways().check(said, connection().tls(), refusal -> connection().loop().run(() -> checked(refusal)));
+        gateways()
+                .check(said, connection().tls(), refusal -> connection().loop().run(() -> checked(refusal)));
     }
 
     private void checked(@Nullable String refusal) {

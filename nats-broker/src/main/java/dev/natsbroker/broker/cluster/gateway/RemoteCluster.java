@@ -94,7 +94,8 @@ final class RemoteCluster implements Dialer.Target {
     void learn(List<String> addresses) {
         List<ServerUrl> all = new ArrayList<>(configured);
         ServerLogin login = current.login();
-        for (String address : addresses.stream().filter(RemoteCluster::isAddress).toList()) {
+        for (String address :
+                addresses.stream().filter(RemoteCluster::isAddress).toList()) {
             ServerUrl url = ServerUrl.parse(address).withLogin(login);
             if (all.stream().noneMatch(known -> known.isAt(url))) {
                 all.add(url);

@@ -145,14 +145,17 @@ final class Route implements PeerSession {
     /** A nats-server keeps its routes when it reloads its permissions, and says so on each of them once they hold there. */
     private void followPermissions(PeerInfo said) {
         PeerInfo known = peer;
-        if (known == null || !known.serverId().equals(said.serverId()) || !said.text("gateway").isEmpty()) {
+        if (known == null
+                || !known.serverId().equals(said.serverId())
+                || !said.text("gateway").isEmpty()) {
             return;
         }
         PeerPermissions before = permissions;
         PeerPermissions now = new PeerPermissions(said);
         permissions = now;
         if (now.exportsOtherThan(before)) {
-            accounts.values().forEach(account -> account.announceAgain(announcer, key -> now.exportsNewly(key, before)));
+            accounts.values()
+                    .forEach(account -> account.announceAgain(announcer, key -> now.exportsNewly(key, before)));
         }
     }
 

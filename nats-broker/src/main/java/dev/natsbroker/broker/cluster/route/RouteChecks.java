@@ -60,7 +60,8 @@ final class RouteChecks {
     }
 
     /** What speaks against a server that has sent {@code connect}, or null. */
-    static @Nullable RouteRefusal refusalOfConnect(PeerInfo connect, @Nullable TlsInfo tls, RouteSettings settings, ClusterName name) {
+    static @Nullable RouteRefusal refusalOfConnect(
+            PeerInfo connect, @Nullable TlsInfo tls, RouteSettings settings, ClusterName name) {
         if (!connect.text("lang").isEmpty()) {
             return RouteRefusal.told("attempted to connect to route port", CloseReason.WRONG_PORT);
         }
