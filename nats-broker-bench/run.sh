@@ -4,9 +4,10 @@
 #   nats-broker-bench/run.sh listeners [ROUNDS]       what Spring listeners cost beside the plain client library
 #   nats-broker-bench/run.sh load PEER [ROUNDS]       our server beside another one, e.g. the path of a nats-server executable
 #   nats-broker-bench/run.sh tenants PEER [ROUNDS]    the same with imports between accounts, and WebSocket
+#   nats-broker-bench/run.sh restarts                 a Spring application on three servers that restart, die and hang in turn
 set -euo pipefail
 cd "$(dirname "$0")/.."
-usage() { sed -n '2,6s/^# \{0,1\}//p' "$0" >&2; exit 2; }
+usage() { sed -n '2,7s/^# \{0,1\}//p' "$0" >&2; exit 2; }
 
 [[ $# -ge 1 ]] || usage
 mvn -q -B -ntp -pl nats-broker-bench -am -DskipTests package >&2
@@ -22,5 +23,9 @@ case $1 in
       java -cp "$classpath" -Dapplication.classpath="$application" "dev.natsbroker.bench.spring.$benchmark" "${2:-7}"
     done ;;
   load|tenants) [[ $# -ge 2 ]] || usage; exec java -cp "$classpath" dev.natsbroker.bench.LoadComparison "$PWD/nats-server" "$2" "${3:-3}" "$1" ;;
+  restarts)
+    mvn -q -B -ntp -pl nats-broker-app -am -DskipTests package >&2
+    ./nats-server --make-cache
+    exec java -cp "$classpath" dev.natsbroker.bench.faults.RestartRound "$PWD/nats-server" ;;
   *) usage ;;
 esac
