@@ -17,6 +17,7 @@ import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.runtime.Moment;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.Timers;
+import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.transport.TlsDialer;
 import dev.natsbroker.broker.websocket.FramePeer;
 import dev.natsbroker.broker.websocket.WebSocketUpgrade;
@@ -39,11 +40,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerConnection extends ChannelInboundHandlerAdapter
         implements LinkOwner, Inbound.Reader, TlsCandidate, FramePeer {
+    private static final int NAME_SHOWN_MAX = 128;
+
     private final long id;
     private final String kind;
     private final PeerHost host;
-    private final InterestBudget interestBudget =
-            new InterestBudget(error -> fail(error, CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED));
+    private final InterestBudget interestBudget;
     private final PeerLimits limits;
     private final LoopContext loop;
     private final OutboundLink link;
@@ -57,6 +59,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
     private Timers.@Nullable Timer handshakeTimer;
     private volatile @Nullable CloseReason closeReason;
     private @Nullable TlsInfo tls;
+    private volatile String shownName = "";
     private volatile long lastReadNanos;
     private long inMessages;
     private long inBytes;
@@ -84,6 +87,8 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
         this.id = host.nextId();
         this.kind = kind;
         this.host = host;
+        this.interestBudget = new InterestBudget(host.interestMemory()
+                .newShare(error -> loop.run(() -> fail(error, CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED))));
         this.limits = limits;
         this.loop = loop;
         this.address = address;
@@ -370,6 +375,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
         liveness.stop();
         inbound.discard();
         decoderState.clear();
+        interestBudget.close();
         host.statistics().ended(this, reason);
         session.ended(reason);
         return true;
@@ -423,7 +429,13 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
     /** What stands before each log line about this connection. */
     public String label() {
         return address.getHostString() + ":" + address.getPort() + " - "
-                + kind.substring(0, 1).toLowerCase(Locale.ROOT) + "id:" + id + " - ";
+                + kind.substring(0, 1).toLowerCase(Locale.ROOT) + "id:" + id + " - " + shownName;
+    }
+
+    /** The other server has said its name: the log shows it from now on. */
+    public void named(String name) {
+        String shortened = name.substring(0, Math.min(name.length(), NAME_SHOWN_MAX));
+        shownName = name.isEmpty() ? "" : Subjects.quote(shortened) + " - ";
     }
 
     /** Logs a detail for debugging. */

@@ -13,6 +13,7 @@ import dev.natsbroker.broker.config.GatewayOptions;
 import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.config.ServerUrl;
 import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ProtocolError;
@@ -116,6 +117,10 @@ public final class Gateways {
         return settings.maxControlLine() * LINE_FACTOR;
     }
 
+    int maxPayload() {
+        return settings.limits().maxPayload();
+    }
+
     Collection<Account> accounts() {
         return accounts.all();
     }
@@ -183,21 +188,19 @@ public final class Gateways {
     }
 
     /** Finds out what speaks against a server that has sent CONNECT, and tells {@code answer}, with null if nothing does; maybe on another thread. */
-    void check(PeerInfo connect, Consumer<@Nullable String> answer) {
-        if (settings.isLoginSlow()) {
-            host.slowLogins().execute(() -> answer.accept(refusalOf(connect)));
+    void check(PeerInfo connect, @Nullable TlsInfo tls, Consumer<@Nullable String> answer) {
+        if (settings.login().isSlow()) {
+            host.slowLogins().execute(() -> answer.accept(refusalOf(connect, tls)));
         } else {
-            answer.accept(refusalOf(connect));
+            answer.accept(refusalOf(connect, tls));
         }
     }
 
-    private @Nullable String refusalOf(PeerInfo connect) {
+    private @Nullable String refusalOf(PeerInfo connect, @Nullable TlsInfo tls) {
         if (connect.text("gateway").isEmpty()) {
             return "attempted to connect to gateway port";
         }
-        return settings.admits(connect.text("user"), connect.text("pass"))
-                ? null
-                : ProtocolError.AUTHORIZATION_VIOLATION.text();
+        return settings.login().admits(connect, tls) ? null : ProtocolError.AUTHORIZATION_VIOLATION.text();
     }
 
     /** Whether servers of the cluster {@code name} may connect. */
@@ -245,14 +248,15 @@ public final class Gateways {
     }
 
     /** There is a cluster {@code name} with these servers. Any thread. */
-    public void heard(String name, List<String> urls) {
+    public void heard(String name, List<String> addresses) {
+        List<String> urls = addresses.stream().filter(RemoteCluster::isAddress).toList();
         if (name.isEmpty() || name.equals(name()) || urls.isEmpty() || !isWelcome(name)) {
             return;
         }
         owner.run(() -> {
             RemoteCluster known = remotes.get(name);
             if (known != null) {
-                known.learn(urls);
+                known.hearOf(urls);
             } else if (!isStopped) {
                 add(name, urls.stream().map(ServerUrl::parse).toList(), false)
                         .dialer()
@@ -316,6 +320,20 @@ public final class Gateways {
                 .map(RemoteCluster::connection)
                 .filter(Objects::nonNull)
                 .forEach(gateway -> gateway.connection().loop().run(() -> gateway.renew(account)));
+    }
+
+    /** A server has joined or left this cluster: tells the others where they can connect when this one is gone. Any thread. */
+    public void urlsChanged() {
+        for (InboundGateway gateway : inbound) {
+            gateway.connection().loop().run(gateway::introduceAgain);
+        }
+    }
+
+    /** The other clusters by their names, with the addresses of their servers. Any thread. */
+    public Map<String, List<String>> known() {
+        Map<String, List<String>> known = new TreeMap<>();
+        remotes.forEach((name, remote) -> known.put(name, remote.addresses()));
+        return known;
     }
 
     /** Learns of requests from other clusters, whose replies have to go there. */

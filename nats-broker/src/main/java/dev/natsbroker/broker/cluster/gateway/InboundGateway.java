@@ -41,6 +41,8 @@ final class InboundGateway extends Gateway {
     private final MessageSource source;
     private final Announcer announcer;
     private final Map<String, Followed> followed = new HashMap<>();
+    private final UnwantedAccounts unwanted;
+    private List<String> toldUrls = List.of();
     private boolean hasConnected;
     private volatile @Nullable PeerInfo peer;
     /** The account of the last message, and its receivers; null if this server does not have it. */
@@ -55,11 +57,26 @@ final class InboundGateway extends Gateway {
         super(connection, gateways);
         this.source = MessageSource.ofServer(ConnectionKind.GATEWAY, null, gateways.queuesOf(connection.loop()));
         this.announcer = new Announcer(connection.link());
+        this.unwanted = new UnwantedAccounts(connection);
     }
 
     @Override
     public void opened() {
-        connection().send(gateways().introduction().line("INFO"));
+        introduce();
+    }
+
+    private void introduce() {
+        PeerInfo introduction = gateways().introduction();
+        toldUrls = introduction.texts("gateway_urls");
+        connection().send(introduction.line("INFO"));
+    }
+
+    /** Tells the other server if this cluster has other servers than it was told. */
+    void introduceAgain() {
+        if (!isClosing() && !toldUrls.equals(gateways().events().gatewayUrls())) {
+            introduce();
+            connection().flush();
+        }
     }
 
     @Override
@@ -74,7 +91,8 @@ final class InboundGateway extends Gateway {
             return;
         }
         decide();
-        gateways().check(said, refusal -> connection().loop().run(() -> checked(refusal)));
+        gateways()
+                .check(said, connection().tls(), refusal -> connection().loop().run(() -> checked(refusal)));
     }
 
     private void checked(@Nullable String refusal) {
@@ -104,12 +122,14 @@ final class InboundGateway extends Gateway {
             gateways().heard(name, said.texts("gateway_urls"));
             return;
         }
+        connection().named(said.serverName());
         if (!gateways().isWelcome(name)) {
             connection().fail("Connection to gateway " + Subjects.quote(name) + " rejected", CloseReason.WRONG_PORT);
             return;
         }
         peer = said;
         gateways().joined(this, name, said.texts("gateway_urls"));
+        introduceAgain(); // a server may have joined during the handshake
         connection().established();
         gateways().accounts().forEach(this::announce);
         connection().ping();
@@ -128,8 +148,9 @@ final class InboundGateway extends Gateway {
         }
         if (before != null) { // the account was taken out of the configuration, and came back as another one
             before.account().interest().unfollow(before.listener());
-            latestName = null;
         }
+        latestName = null; // it may have been unknown, or the one before
+        unwanted.welcome(account.name());
         connection()
                 .send(gateways().command(Gateways.ALL_INTEREST_BEGINS, account).line("INFO"));
         connection().flush();
@@ -205,7 +226,11 @@ final class InboundGateway extends Gateway {
         }
         byte[] name = received.account();
         latestName = name;
-        Account account = name == null ? null : gateways().account(new String(name, StandardCharsets.UTF_8));
+        String text = name == null ? "" : new String(name, StandardCharsets.UTF_8);
+        Account account = gateways().account(text);
+        if (account == null) {
+            unwanted.refuse(text);
+        }
         latest = account == null ? null : connection().loop().router().cacheOf(account);
         return latest;
     }

@@ -68,6 +68,7 @@ final class OutboundGateway extends Gateway {
     }
 
     private void introduced(PeerInfo said) {
+        connection().named(said.serverName());
         String name = said.text("gateway");
         if (!name.equals(cluster.name())) {
             connection()
@@ -82,7 +83,7 @@ final class OutboundGateway extends Gateway {
                     .log()
                     .warn(
                             connection().label() + "gateway " + Subjects.quote(name)
-                                    + " does not say what it wants, so nothing is sent there: update its servers to 2.15 or later");
+                                    + " does not offer gateway_iom, and gets only the subjects that it names: update its servers");
         }
         takesHeaders = said.is("headers");
         peer = said;
@@ -135,10 +136,10 @@ final class OutboundGateway extends Gateway {
     public void onAccountInterest(byte[] account, boolean isWanted) {
         String name = new String(account, StandardCharsets.UTF_8);
         GatewayLink link = links.get(name);
-        if (!isWanted) {
-            unknown.take(name);
+        if (!isWanted) { // queue groups are always named one by one, also when they end
+            unknown.take(name).stream().filter(kept -> kept.queue() != null).forEach(this::onInterest);
             if (link != null) {
-                link.remote().clear();
+                link.remote().clearPlain();
             }
         }
     }

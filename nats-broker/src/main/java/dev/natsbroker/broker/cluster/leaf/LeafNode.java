@@ -56,6 +56,7 @@ abstract class LeafNode implements PeerSession {
 
     /** Both know each other now: tells the other server who listens here. */
     void establish(LeafPeer peer) {
+        connection.named(peer.name());
         LeafLink made = new LeafLink(this, peer, connection.link(), nodes.queuesOf(connection.loop()));
         link = made;
         nodes.established(this);

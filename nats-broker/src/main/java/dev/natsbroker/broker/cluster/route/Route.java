@@ -2,7 +2,6 @@ package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.InterestKey;
-import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.cluster.Announcer;
 import dev.natsbroker.broker.cluster.GatewayReplies;
 import dev.natsbroker.broker.cluster.Hashes;
@@ -11,11 +10,11 @@ import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerSession;
 import dev.natsbroker.broker.cluster.PeerSubscription;
 import dev.natsbroker.broker.cluster.UnknownAccounts;
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.PeerGrammar;
 import dev.natsbroker.broker.protocol.PeerInterest;
 import dev.natsbroker.broker.protocol.PeerMessage;
-import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
@@ -54,8 +53,7 @@ final class Route implements PeerSession {
     private PeerGrammar grammar = PeerGrammar.ROUTE;
     private volatile @Nullable PeerInfo peer;
     private volatile byte[] shortName = {};
-    /** What the other server wants to have at most; null if that is not known. */
-    private volatile @Nullable Permissions imports;
+    private volatile PeerPermissions permissions = new PeerPermissions(PeerInfo.empty());
 
     private volatile boolean takesHeaders;
     private volatile boolean takesOrigins;
@@ -97,7 +95,7 @@ final class Route implements PeerSession {
             return;
         }
         isDeciding = true;
-        routes.check(said, refusal -> connection.loop().run(() -> checked(refusal)));
+        routes.check(said, connection.tls(), refusal -> connection.loop().run(() -> checked(refusal)));
     }
 
     private void checked(@Nullable RouteRefusal refusal) {
@@ -117,6 +115,7 @@ final class Route implements PeerSession {
         if (said == null) {
             onMalformed("INFO that is no JSON object");
         } else if (isRegistered) {
+            followPermissions(said);
             routes.owner().run(() -> routes.informed(this, said));
         } else {
             introduced(said);
@@ -125,9 +124,10 @@ final class Route implements PeerSession {
 
     private void introduced(PeerInfo said) {
         peer = said;
+        connection.named(said.serverName());
         shortName =
                 Hashes.shortName(said.serverId(), GatewayReplies.NAME_LENGTH).getBytes(StandardCharsets.US_ASCII);
-        imports = importsOf(said);
+        permissions = new PeerPermissions(said);
         takesHeaders = said.is("headers");
         takesOrigins = said.is("lnocu");
         if (request == null) {
@@ -142,11 +142,20 @@ final class Route implements PeerSession {
         });
     }
 
-    private static @Nullable Permissions importsOf(PeerInfo said) {
-        try {
-            return RouteSettings.permissions(said.rules("import"));
-        } catch (IllegalArgumentException notSubjects) {
-            return null; // it still gets all that it subscribes to
+    /** A nats-server keeps its routes when it reloads its permissions, and says so on each of them once they hold there. */
+    private void followPermissions(PeerInfo said) {
+        PeerInfo known = peer;
+        if (known == null
+                || !known.serverId().equals(said.serverId())
+                || !said.text("gateway").isEmpty()) {
+            return;
+        }
+        PeerPermissions before = permissions;
+        PeerPermissions now = new PeerPermissions(said);
+        permissions = now;
+        if (now.exportsOtherThan(before)) {
+            accounts.values()
+                    .forEach(account -> account.announceAgain(announcer, key -> now.exportsNewly(key, before)));
         }
     }
 
@@ -156,17 +165,15 @@ final class Route implements PeerSession {
             return;
         }
         if (refusal != null) {
-            if (refusal.isTold()) {
-                connection.fail(refusal.text(), refusal.reason());
-            } else {
-                connection.debug(refusal.text());
-                connection.close(refusal.reason());
-            }
+            refusal.end(connection, routes.log());
             return;
         }
         isRegistered = true;
         if (request != null) {
             connection.send(request.addTo(routes.introduction()).line("INFO"));
+        }
+        if (slot.equals(RouteSlot.FIRST)) {
+            routes.events().otherClusters().forEach(news -> connection.send(news.line("INFO")));
         }
         connection.established();
         connection.flush(); // INFO leaves before what follows it
@@ -199,6 +206,17 @@ final class Route implements PeerSession {
         }
     }
 
+    /** The account gets a connection of its own. Any thread. */
+    void release(String account) {
+        connection.loop().run(() -> {
+            unknown.take(account);
+            RouteAccount carried = accounts.get(account);
+            if (carried != null) {
+                carried.leave(announcer);
+            }
+        });
+    }
+
     // ---- operations ----
 
     @Override
@@ -213,7 +231,7 @@ final class Route implements PeerSession {
 
     @Override
     public int maxPayload() {
-        return Integer.MAX_VALUE; // the server that a client is connected to has looked at it
+        return routes.settings().limits().maxPayload();
     }
 
     @Override
@@ -246,7 +264,7 @@ final class Route implements PeerSession {
 
     @Override
     public void onAccountInterest(byte[] account, boolean isWanted) {
-        onViolation(ProtocolError.UNKNOWN_OPERATION);
+        // It means something between clusters only; a nats-server passes over it as well.
     }
 
     @Override
@@ -403,8 +421,12 @@ final class Route implements PeerSession {
 
     /** Whether the permissions of both servers let messages with {@code subject} go there. */
     boolean mayCarry(byte[] subject) {
-        Permissions wanted = imports;
-        return wanted != null && wanted.maySubscribe(subject, null) && routes.mayExport(subject, null);
+        return permissions.imports(subject) && routes.mayExport(subject, null);
+    }
+
+    /** Whether the permissions here keep {@code message} from the other server, which has subscribed by a wildcard. */
+    boolean withholds(Message message) {
+        return routes.settings().withholds(message);
     }
 
     /** Whether the other server tells leaf nodes from clients. */

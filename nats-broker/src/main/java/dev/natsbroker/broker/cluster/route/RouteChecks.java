@@ -1,7 +1,9 @@
 package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.protocol.CloseReason;
+import dev.natsbroker.broker.subject.Subjects;
 import org.jspecify.annotations.Nullable;
 
 /** What may speak against a server that has introduced itself. */
@@ -26,20 +28,20 @@ final class RouteChecks {
      */
     static @Nullable RouteRefusal refusal(PeerInfo own, PeerInfo said, RouteSettings settings) {
         if (said.serverId().isEmpty()) {
-            return RouteRefusal.silent("INFO without a server id", CloseReason.PROTOCOL_VIOLATION);
+            return RouteRefusal.logged("INFO without a server id", CloseReason.PROTOCOL_VIOLATION);
         }
         if (said.serverId().equals(own.serverId())) {
             return RouteRefusal.silent("Detected route to self", CloseReason.DUPLICATE_ROUTE);
         }
         if (said.serverName().equals(own.serverName())) {
-            return RouteRefusal.silent(
-                    "Remote server has a duplicate name: \"" + said.serverName() + "\"",
+            return RouteRefusal.logged(
+                    "Remote server has a duplicate name: " + Subjects.quote(said.serverName()),
                     CloseReason.DUPLICATE_SERVER_NAME);
         }
         if (!ClusterName.of(own).agreesWith(ClusterName.of(said))) {
-            return RouteRefusal.silent(
-                    "Rejecting connection, cluster name \"" + said.cluster() + "\" does not match \"" + own.cluster()
-                            + "\"",
+            return RouteRefusal.logged(
+                    "Rejecting connection, cluster name " + Subjects.quote(said.cluster()) + " does not match "
+                            + Subjects.quote(own.cluster()),
                     CloseReason.CLUSTER_NAME_CONFLICT);
         }
         boolean isOtherStoring = said.is("jetstream") || said.is(JETSTREAM_FIELD);
@@ -58,7 +60,8 @@ final class RouteChecks {
     }
 
     /** What speaks against a server that has sent {@code connect}, or null. */
-    static @Nullable RouteRefusal refusalOfConnect(PeerInfo connect, RouteSettings settings, ClusterName name) {
+    static @Nullable RouteRefusal refusalOfConnect(
+            PeerInfo connect, @Nullable TlsInfo tls, RouteSettings settings, ClusterName name) {
         if (!connect.text("lang").isEmpty()) {
             return RouteRefusal.told("attempted to connect to route port", CloseReason.WRONG_PORT);
         }
@@ -67,7 +70,7 @@ final class RouteChecks {
                     "Rejecting connection from gateway \"" + connect.text("gateway") + "\" on the Route port",
                     CloseReason.WRONG_PORT);
         }
-        if (!settings.admits(connect.text("user"), connect.text("pass"))) {
+        if (!settings.login().admits(connect, tls)) {
             return RouteRefusal.told("Authorization Violation", CloseReason.AUTHENTICATION_FAILURE);
         }
         ClusterName other = ClusterName.of(connect);
@@ -77,6 +80,19 @@ final class RouteChecks {
                         "Rejecting connection, cluster name \"" + other.text() + "\" does not match \"" + name.text()
                                 + "\"",
                         CloseReason.CLUSTER_NAME_CONFLICT);
+    }
+
+    /**
+     * Two servers may connect to each other at the same time. Both have to keep the same connection then: the one that the server with the smaller id
+     * has asked for. But one over which both have talked stays.
+     */
+    static boolean isBetter(Route added, Route present, PeerInfo said, RouteSettings settings) {
+        boolean bothAsked = (added.request() == null) != (present.request() == null);
+        if (!bothAsked || present.isConfirmed() || isOfOtherKind(said)) {
+            return false;
+        }
+        boolean isOurIdSmaller = settings.info().serverId().compareTo(said.serverId()) < 0;
+        return isOurIdSmaller == (added.request() != null);
     }
 
     static RouteRefusal wrongSlot(RouteSlot slot, int poolSize) {

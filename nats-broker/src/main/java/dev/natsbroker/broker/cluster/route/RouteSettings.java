@@ -1,14 +1,15 @@
 package dev.natsbroker.broker.cluster.route;
 
-import dev.natsbroker.broker.auth.Password;
 import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerLimits;
+import dev.natsbroker.broker.cluster.PeerLogin;
 import dev.natsbroker.broker.config.ClusterOptions;
 import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.config.ServerUrl;
 import dev.natsbroker.broker.config.SubjectRules;
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.transport.PeerTls;
 import io.netty.util.NetUtil;
 import java.util.ArrayList;
@@ -54,16 +55,29 @@ record RouteSettings(
                 || !options.exportSubjects().equals(before.options.exportSubjects());
     }
 
-    /** Whether another server may sign in with this user and password. */
-    boolean admits(String user, String password) {
-        ServerLogin wanted = options.login();
-        return wanted == null || wanted.user().equals(user) && new Password(wanted.password()).matches(password);
+    /** What this server says first when it connects to another one with {@code login}, without the name of its cluster. */
+    PeerInfo credentials(@Nullable ServerLogin login) {
+        return PeerInfo.empty()
+                .withAlways("echo", true)
+                .withAlways("verbose", false)
+                .withAlways("pedantic", false)
+                .with("user", login == null ? "" : login.user())
+                .with("pass", login == null || login.password() == null ? "" : login.password())
+                .withAlways("tls_required", options.tls() != null)
+                .withAlways("headers", true)
+                .with("name", info.serverId())
+                .with("lnoc", true);
     }
 
-    /** Whether {@link #admits} takes so long that it must be kept off the event loops. */
-    boolean isLoginSlow() {
-        ServerLogin wanted = options.login();
-        return wanted != null && new Password(wanted.password()).isExpensive();
+    /** Whether the subject of {@code message} is denied for export. */
+    boolean withholds(Message message) {
+        return exports.hasSubscribeDeny()
+                && !exports.mayReceive(message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), null);
+    }
+
+    /** How other servers sign in. */
+    PeerLogin login() {
+        return new PeerLogin(options.login(), options.tls());
     }
 
     /**

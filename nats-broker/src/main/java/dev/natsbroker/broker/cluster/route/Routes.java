@@ -8,8 +8,8 @@ import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerHost;
 import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerSocket;
-import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.QueueNames;
@@ -17,6 +17,7 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.routing.RouteCache;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.transport.Network;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -43,6 +45,9 @@ public final class Routes {
 
     /** Control lines between servers may be so many times longer than those of clients. */
     private static final int LINE_FACTOR = 16;
+
+    /** The field of INFO by which a nats-server asks to give an account a connection of its own. */
+    private static final String PIN_REQUEST = "route_acc_add_reqid";
 
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** The other server has said why it wants no connection: it may have been too busy, or differ in its configuration. */
@@ -104,6 +109,14 @@ public final class Routes {
 
     // ---- what connections ask on their own loops ----
 
+    RouteEvents events() {
+        return events;
+    }
+
+    RouteSettings settings() {
+        return settings;
+    }
+
     /** What this server says of itself. */
     PeerInfo introduction() {
         return name.addTo(info.get());
@@ -111,26 +124,13 @@ public final class Routes {
 
     /** What this server says first when it connects to another one. */
     PeerInfo credentials(RouteRequest request) {
-        ServerLogin login = request.login();
-        return name.addTo(PeerInfo.empty()
-                .withAlways("echo", true)
-                .withAlways("verbose", false)
-                .withAlways("pedantic", false)
-                .with("user", login == null ? "" : login.user())
-                .with("pass", login == null || login.password() == null ? "" : login.password())
-                .withAlways("tls_required", settings.options().tls() != null)
-                .withAlways("headers", true)
-                .with("name", settings.info().serverId())
-                .with("lnoc", true));
+        return name.addTo(settings.credentials(request.login()));
     }
 
     /** Finds out what speaks against a server that has sent CONNECT, and tells {@code answer}, with null if nothing does; maybe on another thread. */
-    void check(PeerInfo connect, Consumer<@Nullable RouteRefusal> answer) {
-        if (settings.isLoginSlow()) {
-            host.slowLogins().execute(() -> answer.accept(RouteChecks.refusalOfConnect(connect, settings, name)));
-        } else {
-            answer.accept(RouteChecks.refusalOfConnect(connect, settings, name));
-        }
+    void check(PeerInfo connect, @Nullable TlsInfo tls, Consumer<@Nullable RouteRefusal> answer) {
+        Executor checker = settings.login().isSlow() ? host.slowLogins() : Runnable::run;
+        checker.execute(() -> answer.accept(RouteChecks.refusalOfConnect(connect, tls, settings, name)));
     }
 
     /** Whether this server tells others of its own subscriptions with this subject and queue group. */
@@ -218,7 +218,7 @@ public final class Routes {
             return RouteChecks.wrongSlot(route.slot(), peer.poolSize());
         }
         Route present = peer.at(route.slot());
-        if (present != null && !isBetter(route, present, said)) {
+        if (present != null && !RouteChecks.isBetter(route, present, said, settings)) {
             return RouteRefusal.silent("Duplicate route to " + said.serverName(), CloseReason.DUPLICATE_ROUTE);
         }
         peers.put(peer.id(), peer);
@@ -227,7 +227,7 @@ public final class Routes {
             present.connection().requestClose(CloseReason.DUPLICATE_ROUTE);
         }
         if (isNew) {
-            host.log().info(route.connection().label() + "Route connection to server \"" + said.serverName() + "\"");
+            host.log().info(route.connection().label() + "Route connection registered");
             Gossip.spread(route, said, allPeers());
             publishUrls();
         }
@@ -243,19 +243,6 @@ public final class Routes {
                 Gossip.repeat(peer, allPeers());
             });
         }
-    }
-
-    /**
-     * Two servers may connect to each other at the same time. Both have to keep the same connection then: the one that the server with the smaller id
-     * has asked for. But one over which both have talked stays.
-     */
-    private boolean isBetter(Route added, Route present, PeerInfo said) {
-        boolean bothAsked = (added.request() == null) != (present.request() == null);
-        if (!bothAsked || present.isConfirmed() || RouteChecks.isOfOtherKind(said)) {
-            return false;
-        }
-        boolean isOurIdSmaller = settings.info().serverId().compareTo(said.serverId()) < 0;
-        return isOurIdSmaller == (added.request() != null);
     }
 
     private void takeOver(ClusterName other) {
@@ -355,10 +342,13 @@ public final class Routes {
         }
         if (!said.text("gateway").isEmpty()) {
             events.clusterHeard(said.text("gateway"), said.texts("gateway_urls"));
+        } else if (!said.text(PIN_REQUEST).isEmpty()) {
+            pin(route, sender, said);
         } else if (said.serverId().equals(sender.id())) {
             sender.update(said);
             publishUrls();
         } else if (!isStopped
+                && !said.serverId().isEmpty()
                 && !said.serverId().equals(settings.info().serverId())
                 && !peers.containsKey(said.serverId())) {
             RouteRequest request = Gossip.request(said, settings.options().login());
@@ -366,9 +356,25 @@ public final class Routes {
         }
     }
 
+    /** The other server has reloaded, and waits for the answer. It no longer uses the pool for the account, whatever that is. */
+    private void pin(Route route, ClusterPeer sender, PeerInfo said) {
+        String account = said.text("route_account");
+        if (account.isEmpty()) {
+            return; // an answer
+        }
+        if (accounts.find(account) != null && sender.pin(account)) {
+            log().warn(route.connection().label() + "Account " + Subjects.quote(account)
+                    + " has a route of its own until these servers lose each other:"
+                    + " add it to cluster.accounts here, and restart");
+        }
+        route.tell(said.with("route_account", ""));
+        openNext(route.request(), sender, dialer -> dialer.start(0));
+    }
+
     private void publishUrls() {
         events.clientUrlsChanged(urlsOfPeers("connect_urls"), urlsOfPeers("ws_connect_urls"));
         events.leafNodeUrlsChanged(urlsOfPeers("leafnode_urls"));
+        events.gatewayUrlsChanged(urlsOfPeers("gateway_url"));
     }
 
     private List<String> urlsOfPeers(String field) {
