@@ -75,7 +75,9 @@ final class OpenRequests {
     /** Slots take turns: the next one is the oldest, and probably free. The rest of a number is random, so that it cannot be guessed. */
     private long drawNumber(RandomGenerator random) {
         long turn = nextTurn++ & (MANY_SLOTS - 1);
-        return (random.nextLong(numbers) & -((long) MANY_SLOTS << KIND_BITS)) | turn << KIND_BITS | (isBusy ? OF_MANY : 0);
+        return (random.nextLong(numbers) & -((long) MANY_SLOTS << KIND_BITS))
+                | turn << KIND_BITS
+                | (isBusy ? OF_MANY : 0);
     }
 
     private @Nullable OpenRequest takeFreeSlot(long number, Account requester, ServiceResponses.Terms terms, long now) {

@@ -3,7 +3,6 @@ package dev.natsbroker.broker.routing;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
-import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.trace.Trace;

@@ -1,7 +1,5 @@
 package dev.natsbroker.broker.routing;
 
-import dev.natsbroker.broker.account.ShadowLink;
-import dev.natsbroker.broker.account.ShadowSink;
 import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
