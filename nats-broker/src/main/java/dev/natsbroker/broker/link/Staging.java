@@ -72,16 +72,19 @@ public final class Staging {
 
     /** Puts the tail of {@code message} into its {@code chunk}. */
     public void putTail(Chunk chunk, Message message) {
-        byte[] tail = message.tailBuffer();
-        int bodyLength = message.bodyLength() + 2; // with its CRLF
-        if (bodyLength < Gaps.BYTES_MIN) {
-            chunk.put(tail, message.tailOffset(), message.tailLength());
+        if (message.bodyLength() < Gaps.BYTES_MIN) {
+            chunk.put(message.tailBuffer(), message.tailOffset(), message.tailLength());
         } else {
-            // The decoder may have rearranged the control line, so that differs from what was read.
-            int lineLength = message.tailLength() - bodyLength;
-            chunk.put(tail, message.tailOffset(), lineLength);
-            putBody(chunk, tail, message.tailOffset() + lineLength, bodyLength);
+            putLargeTail(chunk, message);
         }
+    }
+
+    /** The decoder may have rearranged the control line, so only the body is sure to be what was read. */
+    private void putLargeTail(Chunk chunk, Message message) {
+        int bodyLength = message.bodyLength() + 2; // with its CRLF
+        int lineLength = message.tailLength() - bodyLength;
+        chunk.put(message.tailBuffer(), message.tailOffset(), lineLength);
+        putBody(chunk, message.tailBuffer(), message.tailOffset() + lineLength, bodyLength);
     }
 
     /** Puts headers or payload into a message's {@code chunk}, or leaves a {@linkplain Gaps gap} for many bytes that were just read. */
