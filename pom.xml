@@ -97,7 +97,9 @@
     <spring-boot.run.skip>true</spring-boot.run.skip>
 
     <!-- Netty looks for leaked buffers in every test. -->
-    <argLine>-Dio.netty.leakDetection.level=paranoid</argLine>
+    <argLine>-Dio.netty.leakDetection.level=paranoid ${test.jit}</argLine>
+    <!-- Tests that run for a minute or two end sooner without the optimizing compiler. -->
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
   </properties>
 
   <dependencyManagement>

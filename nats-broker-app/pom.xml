@@ -11,6 +11,8 @@
   <description>The server process: the drop-in for the nats-server executable.</description>
 
   <properties>
+    <!-- The server is tested with the compilers that it runs with. -->
+    <test.jit>-XX:+TieredCompilation</test.jit>
     <!-- Nobody compiles against it. -->
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>

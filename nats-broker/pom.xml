@@ -10,6 +10,11 @@
   <name>NATS broker engine</name>
   <description>The embeddable broker engine, without Spring.</description>
 
+  <properties>
+    <!-- The server is tested with the compilers that it runs with. -->
+    <test.jit>-XX:+TieredCompilation</test.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.projectreactor.netty</groupId>
