@@ -18,7 +18,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -36,8 +35,8 @@ class OwnStopTest {
     private static volatile Consumer<ListenerContext> action = context -> {};
     private static volatile ListenerContext context;
 
-    @BeforeAll
-    static void createStreams() throws Exception {
+    @BeforeEach
+    void createStreams() throws Exception {
         nats.client()
                 .jetStreamManagement()
                 .addStream(StreamConfiguration.builder()
@@ -60,10 +59,13 @@ class OwnStopTest {
         action = own -> own.registry().stop("own");
     }
 
+    /** A message that is left over would reach the next test's listener before that test has set its action. */
     @AfterEach
-    void close() {
+    void close() throws Exception {
         goOn.countDown();
         context.close();
+        nats.client().jetStreamManagement().deleteStream("OWN");
+        nats.client().keyValueManagement().delete("own");
     }
 
     private static void act() {
