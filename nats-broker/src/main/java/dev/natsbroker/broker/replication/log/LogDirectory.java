@@ -38,7 +38,7 @@ public record LogDirectory(Disk disk, Path path, String owner, int segmentBytes)
             synced.write(LogMark.START.index());
             synced.force();
         }
-        disk.syncDirectory(path);
+        Generations.create(disk, path); // which also syncs the directory
         new MemberNote(owner, incarnation, new Vote(0, ""), Base.START).write(disk, path);
     }
 
@@ -79,11 +79,13 @@ public record LogDirectory(Disk disk, Path path, String owner, int segmentBytes)
         }
         LogScan scan = new LogScan(disk, path, note.base());
         scan.run(indexMax);
+        Generations generations = Generations.open(disk, path);
         Segments segments = new Segments(disk, path, segmentBytes, scan.segments());
         try {
             segments.continueAt(scan.outline().last().index() + 1);
-            return new LogStore(this, note, scan.outline(), segments, new SyncedMark(disk, path));
+            return new LogStore(this, note, scan.outline(), segments, new SyncedMark(disk, path), generations);
         } catch (IOException e) {
+            generations.close();
             segments.close();
             throw e;
         }

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.replication.log;
 import static java.util.Objects.requireNonNull;
 
 import dev.natsbroker.broker.replication.ForgottenException;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -24,10 +25,11 @@ public final class LogStore implements AutoCloseable {
     private final LogDirectory directory;
     private final Segments segments;
     private final SyncedMark synced;
+    private final Generations generations;
     private final RecentEntries recent;
     private final AtomicReference<Outline> outline;
 
-    /** For the note and the beginning of the log; taken before {@link #endLock}. */
+    /** For the note, the generations and the beginning of the log; taken before {@link #endLock}. */
     private final ReentrantLock noteLock = new ReentrantLock();
 
     private final ReentrantLock endLock = new ReentrantLock();
@@ -36,12 +38,19 @@ public final class LogStore implements AutoCloseable {
     private volatile long released = -1;
     private volatile @Nullable IOException refusal;
 
-    LogStore(LogDirectory directory, MemberNote note, Outline found, Segments segments, SyncedMark synced) {
+    LogStore(
+            LogDirectory directory,
+            MemberNote note,
+            Outline found,
+            Segments segments,
+            SyncedMark synced,
+            Generations generations) {
         this.directory = directory;
         this.note = note;
         this.outline = new AtomicReference<>(found);
         this.segments = segments;
         this.synced = synced;
+        this.generations = generations;
         this.durable = found.last().index();
         this.recent = new RecentEntries(durable + 1);
     }
@@ -73,6 +82,21 @@ public final class LogStore implements AutoCloseable {
                 write(note.with(vote));
             }
         });
+    }
+
+    /** The generations of this replica and of the other members. */
+    public Generations generations() {
+        return generations;
+    }
+
+    /** Durably counts this replica's generation up. */
+    public void advanceGeneration() throws IOException {
+        change(noteLock, generations::advance);
+    }
+
+    /** Writes what was heard of the other members' generations. */
+    public void saveGenerations() throws IOException {
+        change(noteLock, generations::save);
     }
 
     /** Adds an entry in memory; {@link #sync} writes it. */
@@ -203,11 +227,13 @@ public final class LogStore implements AutoCloseable {
 
     /** Ends writing; what is durable can still be read. */
     @Override
+    @SuppressWarnings("try") // each file is closed even if another one fails to
     public void close() throws IOException {
         noteLock.lock();
         endLock.lock();
         try (segments;
-                synced) {
+                synced;
+                Closeable unused = generations::close) {
             if (refusal == null) {
                 refusal = new IOException("The log in " + directory.path() + " is closed");
                 synced.force();

@@ -38,6 +38,7 @@ final class Engine {
 
     final Seat seat;
     final LogStore store;
+    final Witness witness;
     final Wire wire;
     final RaftServer server;
     final RaftServer.Division division;
@@ -65,11 +66,13 @@ final class Engine {
         this.seat = seat;
         this.store = store;
         this.keeper = keeper;
+        this.witness = new Witness(this);
         this.wire = new Wire(
                 seat.host.network(),
                 seat.topic,
                 ProtoUtils.toRaftGroupIdProtoBuilder(group.getGroupId()).build(),
-                self);
+                self,
+                witness::stampFor);
         this.server = RaftServer.newBuilder()
                 .setServerId(self)
                 .setGroup(group)
@@ -100,6 +103,7 @@ final class Engine {
         internals.use(log, scratch);
         outline.members().values().forEach(internals::knowMembers);
         internals.allowElections(false);
+        witness.review();
         syncer.start();
         internals.start();
         stopListening = seat.host.network().listen(seat.topic, new Reception(this));
@@ -114,6 +118,7 @@ final class Engine {
         leadership.tick();
         succession.tick();
         admissions.tick();
+        witness.tick();
         schedule(this::tick, tuning().nanos(1));
     }
 
@@ -143,6 +148,11 @@ final class Engine {
 
     void schedule(Task task, long nanos) {
         seat.worker.schedule(() -> run(task), nanos);
+    }
+
+    /** For a task that waits for the device and needs nothing that the worker owns. */
+    void inBackground(Task task) {
+        seat.background.execute(() -> run(task));
     }
 
     private void run(Task task) {

@@ -10,7 +10,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  * @param to the member that is meant: another incarnation on the same server must not answer for it
  * @param body what follows the head
  */
-record Packet(Kind kind, RaftPeerId from, RaftPeerId to, ByteBuffer body) {
+record Packet(Kind kind, RaftPeerId from, RaftPeerId to, Stamp stamp, ByteBuffer body) {
 
     /** The order is a part of the protocol. */
     enum Kind {
@@ -27,25 +27,29 @@ record Packet(Kind kind, RaftPeerId from, RaftPeerId to, ByteBuffer body) {
         /** The {@link Base} after which the leader can go on. */
         BASE,
         /** To everybody: the sender asks to be admitted. */
-        JOIN
+        JOIN,
+        /** Nothing but the {@link Stamp}. */
+        GENERATION
     }
 
     private static final Kind[] KINDS = Kind.values();
 
     /** A buffer with the head and room for the body. */
-    static ByteBuffer begin(Kind kind, RaftPeerId from, RaftPeerId to, int bodyBytes) {
+    static ByteBuffer begin(Kind kind, RaftPeerId from, RaftPeerId to, Stamp stamp, int bodyBytes) {
         ByteString sender = from.toByteString();
         ByteString receiver = to.toByteString();
-        ByteBuffer bytes = ByteBuffer.allocate(1 + 2 * Character.BYTES + sender.size() + receiver.size() + bodyBytes);
+        ByteBuffer bytes = ByteBuffer.allocate(
+                1 + 2 * Character.BYTES + sender.size() + receiver.size() + Stamp.BYTES + bodyBytes);
         bytes.put((byte) kind.ordinal());
         sender.copyTo(bytes.putChar((char) sender.size()));
         receiver.copyTo(bytes.putChar((char) receiver.size()));
+        stamp.write(bytes);
         return bytes;
     }
 
     static Packet read(byte[] message) {
         ByteBuffer bytes = ByteBuffer.wrap(message);
-        return new Packet(KINDS[bytes.get()], readId(bytes), readId(bytes), bytes);
+        return new Packet(KINDS[bytes.get()], readId(bytes), readId(bytes), Stamp.read(bytes), bytes);
     }
 
     private static RaftPeerId readId(ByteBuffer bytes) {

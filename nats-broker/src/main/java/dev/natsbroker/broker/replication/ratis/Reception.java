@@ -34,8 +34,11 @@ final class Reception implements PeerNetwork.Receiver {
                 throw new IllegalArgumentException("it names another sender");
             }
             if (packet.kind() == Packet.Kind.JOIN || packet.to().equals(engine.wire.self())) {
+                engine.witness.received(packet.from(), packet.stamp());
                 dispatch(packet.kind(), packet.from(), packet.body());
             }
+        } catch (DamagedLogException e) {
+            engine.fail(e);
         } catch (IOException | RuntimeException e) {
             dropped(server, e);
         }
@@ -63,6 +66,7 @@ final class Reception implements PeerNetwork.Receiver {
             case TAKE_OVER -> pass(from, StartLeaderElectionRequestProto.parseFrom(body), doubting(this::takeOver));
             case BASE -> pass(from, Base.read(body), this::goOnAfter);
             case JOIN -> engine.execute(() -> engine.admissions.asked(from));
+            case GENERATION -> {}
         }
     }
 

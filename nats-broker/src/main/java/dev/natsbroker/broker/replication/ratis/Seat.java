@@ -25,7 +25,7 @@ final class Seat {
     /** Owns the engine. Waits for the device only for votes and for followers that are far behind. */
     final Worker worker;
 
-    /** Reads and deletes old entries. */
+    /** Reads and deletes old entries, and writes generations. */
     final ScheduledThreadPoolExecutor background;
 
     volatile Roster roster;

@@ -63,6 +63,25 @@ class LogStoreTest {
         }
     }
 
+    @Test
+    void shouldKeepItsGenerationAndThoseOfTheLatestMembersOverALossOfPower() throws IOException {
+        LogStore store = create();
+        for (int member = 1; member <= 40; member++) {
+            assertThat(store.generations().heard("member" + member, member)).isTrue();
+        }
+        assertThat(store.generations().heard("member40", 39)).isFalse();
+        disk.capacity(disk.usedBytes());
+
+        store.advanceGeneration();
+        disk = disk.image(true);
+
+        Generations generations = open().generations();
+        assertThat(generations.own()).isEqualTo(1);
+        assertThat(generations.of("member40")).isEqualTo(40);
+        assertThat(generations.of("member11")).isEqualTo(11);
+        assertThat(generations.of("member10")).isZero();
+    }
+
     private LogStore liveUntilCrash(LogStore store, Random random) throws IOException {
         disk.takeImageAfter(random.nextInt(80), random.nextInt(4) > 0);
         Outline before;
@@ -110,13 +129,19 @@ class LogStoreTest {
 
     @Test
     void shouldNoticeAnyFileThatIsMissingCutOrChanged() throws IOException {
-        append(create(), 1, 12);
+        LogStore store = create();
+        append(store, 1, 12);
+        store.advanceGeneration();
         SimulatedDisk sound = disk;
 
         for (Path path : sound.files(any -> true)) {
             disk = sound.copy();
             disk.delete(path);
-            assertDamaged(path);
+            if (path.endsWith("generations")) {
+                assertThat(open().generations().own()).isZero(); // which the other members notice
+            } else {
+                assertDamaged(path);
+            }
             disk = sound.copy();
             disk.open(path).truncate(10);
             assertDamaged(path);

@@ -247,7 +247,7 @@ class RatisConsensusTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"member", "synced", ".log"})
+    @ValueSource(strings = {"member", "synced", "generations", ".log"})
     void shouldJoinAgainAfterDamage(String file) {
         found(3);
         TestMember damaged = group.member(1);
@@ -268,7 +268,7 @@ class RatisConsensusTest {
         TestMember restored = group.member(2);
         SimulatedDisk copy = restored.disk.copy();
 
-        // Only the leader that got the acknowledgement can tell.
+        // A copy of the present generation is noticed only by the leader that got the acknowledgement.
         group.await("the discovery", () -> {
             long index = group.commit("last").index();
             group.await("the block", () -> restored.hasCommitted(index));
@@ -326,7 +326,7 @@ class RatisConsensusTest {
         found(1);
 
         for (Packet.Kind kind : Packet.Kind.values()) {
-            byte[] empty = Packet.begin(kind, Peers.idOf("s9", "any"), Peers.idOf("s0", "store0"), 0)
+            byte[] empty = Packet.begin(kind, Peers.idOf("s9", "any"), Peers.idOf("s0", "store0"), Stamp.NONE, 0)
                     .array();
             group.network.endOf("s9").send("s0", "raft-group", empty);
         }

@@ -46,14 +46,19 @@ final class TestGroup implements AutoCloseable {
     }
 
     private void open(TestMember member, boolean isFounding) {
-        Path place = directory.resolve("member" + members.indexOf(member));
         try {
             member.log = new RatisConsensus(member.name, network.endOf(member.name), member, TUNING, member.disk)
-                    .open(new Membership("group", place, founders, isFounding, "s0", member.checkpoint), member);
+                    .open(
+                            new Membership("group", placeOf(member), founders, isFounding, "s0", member.checkpoint),
+                            member);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         member.log.eligible(true);
+    }
+
+    Path placeOf(TestMember member) {
+        return directory.resolve("member" + members.indexOf(member));
     }
 
     TestMember member(int number) {

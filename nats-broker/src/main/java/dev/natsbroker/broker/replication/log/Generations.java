@@ -1,0 +1,112 @@
+package dev.natsbroker.broker.replication.log;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * The file {@code generations}, which tells a replica from an old copy of it. A replica counts its generation up while it takes part, and the
+ * other members remember it. A generation is durable before anybody hears of it, so no crash leaves it lower than they remember.
+ * Thread-safe; {@link LogStore} lets one thread at a time write.
+ */
+public final class Generations {
+    private static final String FILE = "generations";
+
+    /** As many as fit into one sector, which a device writes whole or not at all. */
+    private static final int MEMBERS_MAX = 30;
+
+    private final DiskFile file;
+
+    /** By the hash of a member's id; the one whose news is oldest comes first. */
+    private final Map<Long, Long> others;
+
+    private volatile long own;
+
+    private Generations(DiskFile file, long own, Map<Long, Long> others) {
+        this.file = file;
+        this.own = own;
+        this.others = others;
+    }
+
+    static void create(Disk disk, Path directory) throws IOException {
+        CheckedFile.replace(disk, directory.resolve(FILE), encode(0, Map.of()));
+    }
+
+    /** A missing file counts as the oldest copy there can be. */
+    static Generations open(Disk disk, Path directory) throws IOException {
+        Path path = directory.resolve(FILE);
+        if (!disk.exists(path)) {
+            create(disk, directory);
+        }
+        ByteBuffer bytes = CheckedFile.read(disk, path);
+        long own = bytes.getLong();
+        Map<Long, Long> others = new LinkedHashMap<>();
+        for (int left = bytes.getInt(); left > 0; left--) {
+            others.put(bytes.getLong(), bytes.getLong());
+        }
+        return new Generations(disk.openExisting(path), own, others);
+    }
+
+    /** The generation of this replica that the device has. */
+    public long own() {
+        return own;
+    }
+
+    /** The highest generation that {@code member} was heard to have, or 0. */
+    public synchronized long of(String member) {
+        return others.getOrDefault(hash(member), 0L);
+    }
+
+    /** Notes the generation of another member in memory, and returns whether it is news. */
+    public synchronized boolean heard(String member, long generation) {
+        long key = hash(member);
+        if (generation <= others.getOrDefault(key, 0L)) {
+            return false;
+        }
+        others.remove(key);
+        if (others.size() == MEMBERS_MAX) {
+            others.remove(others.keySet().iterator().next());
+        }
+        others.put(key, generation);
+        return true;
+    }
+
+    /** Not forced: to forget what was heard only weakens the check, and {@link #advance} forces it later. */
+    void save() throws IOException {
+        CheckedFile.write(file, encode(own));
+    }
+
+    void advance() throws IOException {
+        long next = own + 1;
+        CheckedFile.write(file, encode(next));
+        file.force();
+        own = next;
+    }
+
+    void close() throws IOException {
+        file.close();
+    }
+
+    private synchronized ByteBuffer encode(long generation) {
+        return encode(generation, others);
+    }
+
+    /** Always of one length, so that it is written in place, on a full disk too. */
+    private static ByteBuffer encode(long own, Map<Long, Long> others) {
+        ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES + Integer.BYTES + MEMBERS_MAX * 2 * Long.BYTES);
+        bytes.putLong(own).putInt(others.size());
+        others.forEach((member, generation) -> bytes.putLong(member).putLong(generation));
+        return bytes.clear();
+    }
+
+    private static long hash(String member) {
+        return UUID.nameUUIDFromBytes(member.getBytes(UTF_8)).getLeastSignificantBits();
+    }
+}

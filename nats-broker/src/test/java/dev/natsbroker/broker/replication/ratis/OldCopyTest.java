@@ -1,0 +1,113 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.broker.disk.SimulatedDisk;
+import dev.natsbroker.broker.replication.log.Generations;
+import dev.natsbroker.broker.replication.log.LogDirectory;
+import dev.natsbroker.broker.replication.log.LogStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A server returns on an old copy of its disk, and no leader is left that has seen it acknowledge more. */
+class OldCopyTest {
+    private static final String FINDING = "old copy of the disk";
+
+    @TempDir
+    Path directory;
+
+    private TestGroup group;
+    private TestMember restored;
+    private TestMember witness;
+    private SimulatedDisk copy;
+
+    @AfterEach
+    void close() {
+        group.close();
+    }
+
+    /** Takes the copy, and waits until the witness has heard of a later generation. */
+    private void foundAndCopy(int size) {
+        group = new TestGroup(directory, size);
+        witness = group.member(size - 1);
+        restored = group.member(size - 2);
+        group.commit("first");
+        group.awaitEverywhere("first");
+        restored.log.close();
+        copy = restored.disk.copy();
+        long copied = generationsOn(restored).own();
+        group.reopen(restored);
+        String id = Peers.idOf(restored.name, "store" + (size - 2)).toString();
+        group.await("a later generation", () -> generationsOn(witness).of(id) > copied);
+    }
+
+    private Generations generationsOn(TestMember member) {
+        String owner = "server '" + member.name + "' in group 'group'";
+        var files = new LogDirectory(member.disk.copy(), group.placeOf(member), owner, 1 << 20);
+        try (LogStore store = files.open(Long.MAX_VALUE)) {
+            return store.generations();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void stopAllAndRestore() {
+        group.members.forEach(member -> member.log.close());
+        restored.disk = copy;
+    }
+
+    @ParameterizedTest(name = "the copy may lead: {0}")
+    @ValueSource(booleans = {true, false})
+    void shouldElectNobodyWhoLacksWhatTheCopyHasForgotten(boolean mayLead) {
+        foundAndCopy(3);
+        witness.log.close();
+        group.commit("acknowledged");
+        stopAllAndRestore();
+
+        group.reopen(restored);
+        restored.log.eligible(mayLead);
+        group.reopen(witness);
+
+        group.await("the finding", () -> restored.hasLogged(FINDING) || restored.leads() || witness.leads());
+        assertThat(restored.lines).singleElement().asString().contains(FINDING, "server 's2' has seen", "joins again");
+        assertThat(restored.votes()).isFalse();
+        group.reopen(group.member(0));
+        group.await("the admission", restored::votes);
+        group.commit("last");
+        group.awaitEverywhere("first", "acknowledged", "last");
+    }
+
+    @Test
+    void shouldLetACopyCatchUpInAGroupOfTwo() {
+        foundAndCopy(2);
+        group.commit("acknowledged");
+        stopAllAndRestore();
+
+        group.members.forEach(group::reopen);
+
+        group.commit("last");
+        group.awaitEverywhere("first", "acknowledged", "last");
+        assertThat(restored.hasLogged(FINDING)).isFalse();
+    }
+
+    @Test
+    void shouldBelieveAllCopiesWhenTheOperatorHasDeletedTheirGenerations() throws IOException {
+        foundAndCopy(3);
+        stopAllAndRestore();
+        for (TestMember member : group.members) {
+            member.disk.delete(group.placeOf(member).resolve("generations"));
+        }
+
+        group.members.forEach(group::reopen);
+
+        group.commit("last");
+        group.awaitEverywhere("first", "last");
+        assertThat(group.members).noneMatch(member -> member.hasLogged(FINDING));
+    }
+}
