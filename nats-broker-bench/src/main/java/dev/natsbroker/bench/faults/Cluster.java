@@ -46,6 +46,15 @@ record Cluster(Network network, List<Server> servers) {
         });
     }
 
+    /** See {@link Server#countLogged}; of all servers together. */
+    long countLogged(String words) throws IOException {
+        long count = 0;
+        for (Server server : servers) {
+            count += server.countLogged(words);
+        }
+        return count;
+    }
+
     /** Writes what the servers know beside their logs. */
     void keepEvidence() {
         for (Server server : servers) {

@@ -68,6 +68,9 @@ public final class FaultRound {
         } finally {
             tally.report();
         }
+        if (plan.faults().contains(Fault.OLD_DISK)) {
+            Progress.say("Lines with \"old copy\" in the logs of the servers: " + cluster.countLogged("old copy"));
+        }
         workloads.forEach(Workload::stop);
         boolean hasPassed = true;
         for (Workload workload : workloads) {

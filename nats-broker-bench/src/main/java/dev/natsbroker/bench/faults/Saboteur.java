@@ -1,6 +1,7 @@
 package dev.natsbroker.bench.faults;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -56,6 +57,7 @@ final class Saboteur {
             case FULL_DISK -> fillDisk(victims.get(0));
             case DAMAGED_FILES -> damageFiles(victims.get(0));
             case EMPTY_DISK -> emptyDisk(victims.get(0));
+            case OLD_DISK -> oldDisk(victims.get(0), victims.subList(1, victims.size()));
             case REPLACED_SERVER -> replace(victims.get(0), victims.get(1));
             case ROLLING_RESTART -> restartInTurn();
             case POWER_CUT_ONE -> cutPower(victims.subList(0, 1));
@@ -133,6 +135,40 @@ final class Saboteur {
         end("KILL", List.of(server));
         server.volume().empty();
         server.start();
+    }
+
+    /** The server forgets what it has confirmed since the copy, as after the return to a backup or to a snapshot of its machine. */
+    private void oldDisk(Server server, List<Server> others) throws IOException {
+        Path copy = server.file("old-store");
+        copyStore(server, copy);
+        cluster.awaitHealthy();
+        gaps.awaitNext();
+        Patience.pause(2_000 + random.nextInt(6_000));
+        end("KILL", List.of(server));
+        Progress.say("  " + server + " gets its old store back");
+        server.volume().restore(copy);
+        if (random.nextBoolean()) { // then no leader remembers how far it was
+            end("KILL", others);
+            start(others);
+            others.forEach(other -> Patience.retry("the health of " + other, () -> other.page("/healthz")));
+            gaps.awaitNext();
+        }
+        server.start();
+    }
+
+    /** After a pause the copy is from the middle of a run, after a kill it lacks a whole start. */
+    private void copyStore(Server server, Path copy) throws IOException {
+        if (random.nextBoolean()) {
+            Progress.say("  SIGSTOP for " + List.of(server));
+            Server.signal("STOP", List.of(server));
+            server.awaitPause();
+            server.volume().copyStore(copy);
+            Server.signal("CONT", List.of(server));
+        } else {
+            end("KILL", List.of(server));
+            server.volume().copyStore(copy);
+            server.start();
+        }
     }
 
     private static void replace(Server server, Server other) throws IOException {

@@ -1,5 +1,6 @@
 package dev.natsbroker.bench.faults;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -114,6 +115,18 @@ final class Server {
 
     void awaitEnd() {
         Patience.await("the end of " + this, () -> !process().isAlive());
+    }
+
+    /** After SIGSTOP, which lets each thread finish the write that it is in. */
+    void awaitPause() {
+        Patience.await("the pause of " + this, new ProcessStatus(process().toHandle())::isPaused);
+    }
+
+    /** How many lines of its log, over all its starts, hold these ASCII words. */
+    long countLogged(String words) throws IOException {
+        try (Stream<String> lines = Files.lines(file("log"), ISO_8859_1)) { // a kill may cut a character in two
+            return lines.filter(line -> line.contains(words)).count();
+        }
     }
 
     /** See {@link Volume#cutPower}; the process has ended. */

@@ -75,4 +75,18 @@ record Volume(Path root, @Nullable Path image) {
     void empty() throws IOException {
         Command.run("rm -r", store());
     }
+
+    /** Copies the store, which nobody writes to meanwhile, to a new folder on another disk. */
+    void copyStore(Path copy) throws IOException {
+        Command.run("cp -a -T", store(), copy);
+    }
+
+    /** Puts a copy in the place of the store, and deletes the copy. */
+    void restore(Path copy) throws IOException {
+        empty();
+        // Space that the server had reserved stays reserved, and a later power cut does not take what it had synced.
+        Command.run("cp -a -T --sparse=never", copy, store());
+        Command.run("sync -f", store());
+        Command.run("rm -r", copy);
+    }
 }
