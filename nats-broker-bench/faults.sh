@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A cluster of real servers under load and faults; see docs/reliability.md. Needs Linux, root, iproute2 and nftables.
-#   nats-broker-bench/faults.sh [--no-build] [--seed=N] [--seconds=300] [--servers=3|5] [--faults=NAME,NAME]
+#   nats-broker-bench/faults.sh [--no-build] [--seed=N] [--seconds=300] [--servers=3|5] [--payload=BYTES] [--faults=NAME,NAME]
 # Ends with 0 if all promises were kept, with 1 if not, with 2 for a wrong argument, and with 77 if this machine cannot run it.
 set -euo pipefail
 cd "$(dirname "$0")/.."

@@ -1,6 +1,7 @@
 package dev.natsbroker.bench.faults;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,7 +27,7 @@ public final class FaultRound {
         List<Client> clients = cluster.servers().stream()
                 .map(server -> Client.of(server, "app"))
                 .toList();
-        this.ledger = new LedgerLoad(clients);
+        this.ledger = new LedgerLoad(clients, new Padding(plan.payloadBytes()));
         this.workloads = List.of(ledger, new KeyValueLoad(clients, new Random(plan.seed())), new QueueLoad(clients));
     }
 
@@ -39,6 +40,7 @@ public final class FaultRound {
                         "A round changes networks and mounts, and needs namespaces of its own: start it by faults.sh");
             }
             plan = Plan.of(List.of(arguments).subList(2, arguments.length));
+            plan.requireRoom(Files.getFileStore(Path.of(arguments[1])).getUsableSpace());
         } catch (IllegalArgumentException e) {
             System.err.println(e.getMessage());
             System.exit(2);

@@ -7,14 +7,19 @@ import java.util.TreeMap;
 
 /** Appends to a stream that keeps everything. */
 final class LedgerLoad implements Workload {
-    private static final int PER_SECOND = 150;
-    private static final int PAGE = 2_000;
+    static final int PER_SECOND = 150;
 
-    private final Publisher publisher = new Publisher("ledger");
+    private static final int PAGE_MESSAGES_MAX = 2_000;
+    private static final int PAGE_BYTES_MAX = 8 << 20;
+
+    private final Padding padding;
+    private final Publisher publisher;
     private final Repeater publishing = new Repeater();
     private final ManagedStream stream;
 
-    LedgerLoad(List<Client> clients) {
+    LedgerLoad(List<Client> clients, Padding padding) {
+        this.padding = padding;
+        publisher = new Publisher("ledger", padding);
         stream = ManagedStream.create(
                 clients.get(0), "LEDGER", clients.size(), "'subjects':['ledger']," + Publisher.DUPLICATE_WINDOW);
         publishing.start(clients, PER_SECOND, publisher::publish);
@@ -46,10 +51,13 @@ final class LedgerLoad implements Workload {
 
     private List<Stored> read(String server, long last) {
         List<Stored> all = new ArrayList<>();
-        for (long next = 1; next <= last; next += PAGE) {
+        int page = Math.min(PAGE_MESSAGES_MAX, PAGE_BYTES_MAX / Math.max(1, padding.bytes()));
+        for (long next = 1; next <= last; next += page) {
             long first = next;
-            all.addAll(stream.readFrom(
-                    server, () -> new StreamReader(stream).read(first, Math.min(last, first + PAGE - 1))));
+            long end = Math.min(last, first + page - 1);
+            for (Stored message : stream.readFrom(server, () -> new StreamReader(stream).read(first, end))) {
+                all.add(new Stored(message.sequence(), padding.remove(message.text())));
+            }
         }
         return all;
     }

@@ -10,15 +10,20 @@ import java.util.stream.Stream;
  *
  * @param seed decides the order of the faults, whom they hit and how long they last
  * @param duration for how long new faults begin
+ * @param payloadBytes the size that messages of the ledger are padded to; 0 for none
  */
-record Plan(long seed, Duration duration, int servers, List<Fault> faults) {
+record Plan(long seed, Duration duration, int servers, List<Fault> faults, int payloadBytes) {
     private static final int SECONDS_MAX = 7_200;
+    private static final int PAYLOAD_BYTES_MAX = 65_536;
+    /** The load goes on during the last fault, and until the cluster is whole. */
+    private static final int OVERTIME_SECONDS = 60;
 
     /** Reads {@code --name=value} arguments. */
     static Plan of(List<String> arguments) {
         long seed = new Random().nextInt(1_000_000);
         long seconds = 300;
         long servers = 3;
+        long payload = 0;
         List<Fault> faults = List.of(Fault.values());
         for (String argument : arguments) {
             int equals = argument.indexOf('=');
@@ -27,11 +32,12 @@ record Plan(long seed, Duration duration, int servers, List<Fault> faults) {
                 case "--seed=" -> seed = number(argument, value);
                 case "--seconds=" -> seconds = number(argument, value);
                 case "--servers=" -> servers = number(argument, value);
+                case "--payload=" -> payload = number(argument, value);
                 case "--faults=" ->
                     faults = Stream.of(value.split(",", -1)).map(Fault::named).toList();
                 default ->
                     throw new IllegalArgumentException("Unknown argument " + argument
-                            + ": use --seed=N, --seconds=N, --servers=N or --faults=NAME,NAME");
+                            + ": use --seed=N, --seconds=N, --servers=N, --payload=BYTES or --faults=NAME,NAME");
             }
         }
         if (servers != 3 && servers != 5) {
@@ -40,7 +46,11 @@ record Plan(long seed, Duration duration, int servers, List<Fault> faults) {
         if (seconds < 1 || seconds > SECONDS_MAX) {
             throw new IllegalArgumentException("Cannot run for " + seconds + " seconds: use 1 to " + SECONDS_MAX);
         }
-        return new Plan(seed, Duration.ofSeconds(seconds), (int) servers, faults);
+        if (payload < 0 || payload > PAYLOAD_BYTES_MAX) {
+            throw new IllegalArgumentException(
+                    "Cannot pad messages to " + payload + " bytes: use 0 to " + PAYLOAD_BYTES_MAX);
+        }
+        return new Plan(seed, Duration.ofSeconds(seconds), (int) servers, faults, (int) payload);
     }
 
     private static long number(String argument, String value) {
@@ -51,13 +61,28 @@ record Plan(long seed, Duration duration, int servers, List<Fault> faults) {
         }
     }
 
-    /** The size of a disk that the load alone does not fill. */
+    /** The size of a disk that the load alone does not fill: a replica may lie beside the copy that replaces it, and a server leaves a quarter free. */
     long diskBytes() {
-        return (256L << 20) + duration.toSeconds() * (256 << 10);
+        return (256L << 20) + duration.toSeconds() * (256 << 10) + 3 * paddingBytes();
+    }
+
+    private long paddingBytes() {
+        return (duration.toSeconds() + OVERTIME_SECONDS) * LedgerLoad.PER_SECOND * payloadBytes;
+    }
+
+    /** Refuses a payload with which the disks, and one copy of a store, may outgrow the free space of the round's folder. */
+    void requireRoom(long freeBytes) {
+        long neededBytes = (servers + 1) * diskBytes();
+        if (payloadBytes > 0 && neededBytes > freeBytes) {
+            throw new IllegalArgumentException(
+                    "The disks for " + this + " need " + (neededBytes >> 20) + " MiB, and " + (freeBytes >> 20)
+                            + " MiB are free: use a smaller payload, fewer seconds, or a TMPDIR with more room");
+        }
     }
 
     @Override
     public String toString() {
-        return "--seed=" + seed + " --seconds=" + duration.toSeconds() + " --servers=" + servers;
+        return "--seed=" + seed + " --seconds=" + duration.toSeconds() + " --servers=" + servers
+                + (payloadBytes > 0 ? " --payload=" + payloadBytes : "");
     }
 }

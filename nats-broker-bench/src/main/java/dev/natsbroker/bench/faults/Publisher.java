@@ -21,14 +21,17 @@ final class Publisher {
             "'duplicate_window':" + Duration.ofDays(1).toNanos();
 
     private final String subject;
+    private final Padding padding;
     private final AtomicLong numbers = new AtomicLong();
     private final Set<String> sent = ConcurrentHashMap.newKeySet();
     private final Queue<Stored> acknowledged = new ConcurrentLinkedQueue<>();
     private final Queue<Long> toRepeat = new ConcurrentLinkedQueue<>();
     private final AckGaps gaps = new AckGaps();
 
-    Publisher(String subject) {
+    /** It remembers the texts without their padding. */
+    Publisher(String subject, Padding padding) {
         this.subject = subject;
+        this.padding = padding;
     }
 
     /** Publishes a new message, and an old one if any waits. */
@@ -53,7 +56,7 @@ final class Publisher {
         String text = subject + "-" + number + " ".repeat((int) (number % 400));
         Headers id = number % 2 == 0 ? new Headers().put("Nats-Msg-Id", Long.toString(number)) : null;
         sent.add(text);
-        return client.send(subject, id, text, TIMEOUT).whenComplete((answer, failure) -> {
+        return client.send(subject, id, padding.add(text), TIMEOUT).whenComplete((answer, failure) -> {
             if (failure == null && !answer.has("error")) {
                 acknowledged.add(new Stored(answer.path("seq").asLong(0), text));
                 gaps.acknowledged();

@@ -19,7 +19,7 @@ final class QueueLoad implements Workload {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    private final Publisher publisher = new Publisher("job");
+    private final Publisher publisher = new Publisher("job", Padding.NONE);
     private final Repeater publishing = new Repeater();
     private final Repeater working = new Repeater();
     private final QueueCheck check = new QueueCheck();
