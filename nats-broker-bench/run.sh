@@ -5,9 +5,14 @@
 #   nats-broker-bench/run.sh load PEER [ROUNDS]       our server beside another one, e.g. the path of a nats-server executable
 #   nats-broker-bench/run.sh tenants PEER [ROUNDS]    the same with imports between accounts, and WebSocket
 #   nats-broker-bench/run.sh restarts                 a Spring application on three servers that restart, die and hang in turn
+#   nats-broker-bench/run.sh streams [STREAMS]        5000 streams on three servers: their creation, their cost at rest, a restart
 set -euo pipefail
 cd "$(dirname "$0")/.."
-usage() { sed -n '2,7s/^# \{0,1\}//p' "$0" >&2; exit 2; }
+usage() { sed -n '2,8s/^# \{0,1\}//p' "$0" >&2; exit 2; }
+build_server() {
+  mvn -q -B -ntp -pl nats-broker-app -am -DskipTests package >&2
+  ./nats-server --make-cache
+}
 
 [[ $# -ge 1 ]] || usage
 mvn -q -B -ntp -pl nats-broker-bench -am -DskipTests package >&2
@@ -24,8 +29,10 @@ case $1 in
     done ;;
   load|tenants) [[ $# -ge 2 ]] || usage; exec java -cp "$classpath" dev.natsbroker.bench.LoadComparison "$PWD/nats-server" "$2" "${3:-3}" "$1" ;;
   restarts)
-    mvn -q -B -ntp -pl nats-broker-app -am -DskipTests package >&2
-    ./nats-server --make-cache
+    build_server
     exec java -cp "$classpath" dev.natsbroker.bench.faults.RestartRound "$PWD/nats-server" ;;
+  streams)
+    build_server
+    exec java -cp "$classpath" dev.natsbroker.bench.faults.StreamsRound "$PWD/nats-server" "${2:-5000}" ;;
   *) usage ;;
 esac

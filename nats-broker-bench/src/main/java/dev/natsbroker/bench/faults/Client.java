@@ -36,13 +36,27 @@ record Client(Connection connection) implements AutoCloseable {
                 .build();
         return Patience.retry("a connection to " + server, () -> {
             server.requireRunning();
-            try {
-                return new Client(Nats.connect(options));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IOException(e);
-            }
+            return connect(options);
         });
+    }
+
+    static Client of(LoopbackServer server) {
+        Options options = Options.builder()
+                .server(server.url())
+                .ignoreDiscoveredServers()
+                .connectionTimeout(TIMEOUT)
+                .errorListener(new ErrorListener() {})
+                .build();
+        return Patience.retry("a connection to " + server, () -> connect(options));
+    }
+
+    private static Client connect(Options options) throws IOException {
+        try {
+            return new Client(Nats.connect(options));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException(e);
+        }
     }
 
     /** The answer, which may be a refusal; fails if there is none in time. */

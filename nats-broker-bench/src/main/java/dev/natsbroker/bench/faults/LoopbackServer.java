@@ -1,6 +1,7 @@
 package dev.natsbroker.bench.faults;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -31,24 +32,27 @@ final class LoopbackServer {
     private final String name;
     private final Ports ports;
     private final Path launcher;
+    private final String javaOptions;
     private final Path folder;
     private volatile @Nullable Process process;
 
-    private LoopbackServer(String name, Ports ports, Path launcher, Path folder) {
+    private LoopbackServer(String name, Ports ports, Path launcher, String javaOptions, Path folder) {
         this.name = name;
         this.ports = ports;
         this.launcher = launcher;
+        this.javaOptions = javaOptions;
         this.folder = folder;
     }
 
-    /** Configures {@code count} servers that know each other, and starts none. */
-    static List<LoopbackServer> cluster(int count, Path launcher, Path folder) throws IOException {
+    /** Configures {@code count} servers that know each other, and starts none. {@code NATS_SERVER_JAVA_OPTS} goes before {@code javaOptions}. */
+    static List<LoopbackServer> cluster(int count, Path launcher, String javaOptions, Path folder) throws IOException {
         List<Integer> free = freePorts(3 * count);
         List<LoopbackServer> servers = IntStream.range(0, count)
                 .mapToObj(i -> new LoopbackServer(
                         "s" + (i + 1),
                         new Ports(free.get(3 * i), free.get(3 * i + 1), free.get(3 * i + 2)),
                         launcher,
+                        javaOptions,
                         folder))
                 .toList();
         String routes = servers.stream()
@@ -93,7 +97,7 @@ final class LoopbackServer {
     void start() throws IOException {
         ProcessBuilder builder =
                 new ProcessBuilder(launcher.toString(), "-c", file("conf").toString());
-        builder.environment().putIfAbsent("NATS_SERVER_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Xmx512m");
+        builder.environment().putIfAbsent("NATS_SERVER_JAVA_OPTS", javaOptions);
         process = builder.redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(file("log").toFile()))
                 .start();
@@ -101,6 +105,11 @@ final class LoopbackServer {
 
     private Process process() {
         return Objects.requireNonNull(process, "The server was never started");
+    }
+
+    ProcessStatus status() {
+        requireRunning();
+        return new ProcessStatus(process().toHandle());
     }
 
     void signal(String signal) throws IOException {
@@ -119,17 +128,20 @@ final class LoopbackServer {
     }
 
     void awaitHealthy() {
-        Patience.await("the health of " + name, () -> {
-            requireRunning();
-            URI page = URI.create("http://127.0.0.1:" + ports.monitoring() + "/healthz");
-            HttpURLConnection http = (HttpURLConnection) page.toURL().openConnection();
-            http.setReadTimeout(10_000);
-            try {
-                return http.getResponseCode() == HttpURLConnection.HTTP_OK;
-            } finally {
-                http.disconnect();
-            }
-        });
+        Patience.retry("the health of " + name, () -> page("/healthz"));
+    }
+
+    /** A page of the monitoring port; fails unless its status is 200. */
+    byte[] page(String path) throws IOException {
+        requireRunning();
+        URI page = URI.create("http://127.0.0.1:" + ports.monitoring() + path);
+        HttpURLConnection http = (HttpURLConnection) page.toURL().openConnection();
+        http.setReadTimeout(10_000);
+        try (InputStream body = http.getInputStream()) {
+            return body.readAllBytes();
+        } finally {
+            http.disconnect();
+        }
     }
 
     /** Ends the process if there is one. Any thread. */

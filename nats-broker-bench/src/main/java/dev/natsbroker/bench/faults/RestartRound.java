@@ -51,7 +51,8 @@ public final class RestartRound {
     public static void main(String[] args) throws IOException {
         Path folder = Files.createTempDirectory("nats-restarts-");
         System.out.println("Logs and stores are in " + folder + ", which stays if the round fails");
-        List<LoopbackServer> servers = LoopbackServer.cluster(SERVERS, Path.of(args[0]), folder);
+        List<LoopbackServer> servers =
+                LoopbackServer.cluster(SERVERS, Path.of(args[0]), "-XX:TieredStopAtLevel=1 -Xmx512m", folder);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> servers.forEach(LoopbackServer::destroy)));
         List<String> broken;
         try {
