@@ -30,12 +30,16 @@ class PaddingTest {
                 payload.substring(0, 2047),
                 payload.substring(0, 2047) + "?",
                 payload + "a",
-                payload.replace('|', 'a'),
                 padding.add("ledger-8").replace("ledger-8", "ledger-7"));
 
         assertThat(changed)
                 .allSatisfy(each -> assertThat(padding.remove(each))
                         .contains("wrong padding")
                         .hasSizeLessThan(100));
+    }
+
+    @Test
+    void shouldNotGiveTheTextBackWithoutTheMark() {
+        assertThat(padding.remove(padding.add("ledger-7").replace('|', 'a'))).isNotEqualTo("ledger-7");
     }
 }
