@@ -1,7 +1,5 @@
 package dev.natsbroker.broker.replication.log;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
 import java.io.IOException;
@@ -9,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.UUID;
 
 /**
  * The file {@code generations}, which tells a replica from an old copy of it. A replica counts its generation up while it takes part, and the
@@ -19,17 +16,20 @@ import java.util.UUID;
 public final class Generations {
     private static final String FILE = "generations";
 
-    /** As many as fit into one sector, which a device writes whole or not at all. */
+    /** They fit into one sector, which a device writes whole or not at all. */
     private static final int MEMBERS_MAX = 30;
 
     private final DiskFile file;
 
-    /** By the hash of a member's id; the one whose news is oldest comes first. */
-    private final Map<Long, Long> others;
+    /**
+     * By the hash of a member's id; the one whose news is oldest comes first. If two ids ever shared a hash, one member would join again with
+     * a new id.
+     */
+    private final Map<Integer, Long> others;
 
     private volatile long own;
 
-    private Generations(DiskFile file, long own, Map<Long, Long> others) {
+    private Generations(DiskFile file, long own, Map<Integer, Long> others) {
         this.file = file;
         this.own = own;
         this.others = others;
@@ -47,9 +47,9 @@ public final class Generations {
         }
         ByteBuffer bytes = CheckedFile.read(disk, path);
         long own = bytes.getLong();
-        Map<Long, Long> others = new LinkedHashMap<>();
+        Map<Integer, Long> others = new LinkedHashMap<>();
         for (int left = bytes.getInt(); left > 0; left--) {
-            others.put(bytes.getLong(), bytes.getLong());
+            others.put(bytes.getInt(), bytes.getLong());
         }
         return new Generations(disk.openExisting(path), own, others);
     }
@@ -61,12 +61,12 @@ public final class Generations {
 
     /** The highest generation that {@code member} was heard to have, or 0. */
     public synchronized long of(String member) {
-        return others.getOrDefault(hash(member), 0L);
+        return others.getOrDefault(member.hashCode(), 0L);
     }
 
     /** Notes the generation of another member in memory, and returns whether it is news. */
     public synchronized boolean heard(String member, long generation) {
-        long key = hash(member);
+        int key = member.hashCode();
         if (generation <= others.getOrDefault(key, 0L)) {
             return false;
         }
@@ -99,14 +99,10 @@ public final class Generations {
     }
 
     /** Always of one length, so that it is written in place, on a full disk too. */
-    private static ByteBuffer encode(long own, Map<Long, Long> others) {
-        ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES + Integer.BYTES + MEMBERS_MAX * 2 * Long.BYTES);
+    private static ByteBuffer encode(long own, Map<Integer, Long> others) {
+        ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES + Integer.BYTES + MEMBERS_MAX * (Integer.BYTES + Long.BYTES));
         bytes.putLong(own).putInt(others.size());
-        others.forEach((member, generation) -> bytes.putLong(member).putLong(generation));
+        others.forEach((member, generation) -> bytes.putInt(member).putLong(generation));
         return bytes.clear();
-    }
-
-    private static long hash(String member) {
-        return UUID.nameUUIDFromBytes(member.getBytes(UTF_8)).getLeastSignificantBits();
     }
 }
