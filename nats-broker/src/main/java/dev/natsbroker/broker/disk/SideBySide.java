@@ -29,6 +29,11 @@ public final class SideBySide {
      * @throws IOException the first failure, when all have ended
      */
     public static void run(Executor helpers, List<? extends Work> works) throws IOException {
+        run(helpers, works, Integer.MAX_VALUE);
+    }
+
+    /** The same with at most {@code threadsMax} works at a time. */
+    public static void run(Executor helpers, List<? extends Work> works, int threadsMax) throws IOException {
         List<FutureTask<Boolean>> tasks = new ArrayList<>();
         for (Work work : works) {
             FutureTask<Boolean> task = new FutureTask<>(() -> {
@@ -36,8 +41,12 @@ public final class SideBySide {
                 return true;
             });
             tasks.add(task);
-            if (tasks.size() > 1) {
-                offer(helpers, task);
+        }
+        if (tasks.size() <= threadsMax) {
+            tasks.stream().skip(1).forEach(task -> offer(helpers, task));
+        } else {
+            for (int i = 1; i < threadsMax; i++) {
+                offer(helpers, () -> tasks.forEach(FutureTask::run));
             }
         }
         tasks.forEach(FutureTask::run); // does nothing for those that somebody has begun

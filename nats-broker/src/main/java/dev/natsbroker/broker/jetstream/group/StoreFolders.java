@@ -29,6 +29,9 @@ import java.util.function.Consumer;
  */
 record StoreFolders(FileStoreContext context, Path directory) {
 
+    /** Opening is mostly work for the processor. More threads starve the JIT compiler, so that a start runs interpreted for much longer. */
+    private static final int OPENING_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
+
     /** A store with what it says of its stream, which takes too long to read for a lane that opens thousands. */
     record Opened(FileStreamStore store, StreamDefinition definition) {}
 
@@ -37,7 +40,7 @@ record StoreFolders(FileStoreContext context, Path directory) {
         List<SideBySide.Work> works = new ArrayList<>();
         stores.forEach((number, inventory) ->
                 works.add(() -> found.accept(open(directory.resolve(number.toString()), inventory))));
-        SideBySide.run(context.background(), works);
+        SideBySide.run(context.background(), works, OPENING_THREADS);
     }
 
     private Opened open(Path path, Inventory inventory) throws IOException {
