@@ -13,7 +13,9 @@ import tools.jackson.databind.JsonNode;
 /** What many replicated streams cost a cluster: to create, at rest, and after a kill of all servers. Nothing may be lost; speed is shown and not judged. */
 public final class StreamsRound {
     private static final int SHOWN_MAX = 20;
-    private static final Duration REST = Duration.ofSeconds(25);
+    /** A server is not idle before it has written the new messages to their streams' files, which it begins within a minute. */
+    private static final Duration REST = Duration.ofSeconds(100);
+
     private static final Duration WATCH = Duration.ofSeconds(20);
 
     private final List<LoopbackServer> servers;
