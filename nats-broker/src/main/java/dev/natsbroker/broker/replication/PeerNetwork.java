@@ -1,5 +1,8 @@
 package dev.natsbroker.broker.replication;
 
+import java.nio.ByteBuffer;
+import java.util.List;
+
 /**
  * Carries messages of any size between the servers of one JetStream domain. A message arrives whole or not at all, and at most once.
  * Thread-safe; nothing blocks. Topics consist of letters, digits and hyphens.
@@ -15,7 +18,16 @@ public interface PeerNetwork {
     }
 
     /** Sends a message, which the caller does not change afterwards, to another server. */
-    void send(String server, String topic, byte[] message);
+    default void send(String server, String topic, byte[] message) {
+        send(server, topic, List.of(ByteBuffer.wrap(message)));
+    }
+
+    /**
+     * Sends a message that arrives as one, without copying its parts together first.
+     *
+     * @param parts backed by arrays, which the caller does not change afterwards; their positions stay
+     */
+    void send(String server, String topic, List<ByteBuffer> parts);
 
     /** Sends a message to all other servers, also to one that has the same name as this one. */
     void broadcast(String topic, byte[] message);

@@ -14,8 +14,8 @@ public record Entry(long term, long index, int tag, ByteBuffer data) {
     /** The tag of an entry that says who the members are. */
     public static final int MEMBERS = -1;
 
-    /** The limit for the data of an entry. */
-    public static final int BYTES_MAX = 512 << 10;
+    /** The limit for the data of an entry. A larger block is split, and each follower has to copy it together again. */
+    public static final int BYTES_MAX = 1 << 20;
 
     /** The length of its data. */
     public int length() {

@@ -19,7 +19,7 @@ record Fragment(String from, long channel, int number, int total, int offset) {
      * Stands for all that servers send each other. A cluster is upgraded one server at a time, so a release must speak its predecessor's version:
      * one that raises this number has to read the old one too, and to send it until all servers know the new one.
      */
-    private static final byte VERSION = 2;
+    private static final byte VERSION = 3;
 
     private static final int FIXED_BYTES = 1 + Character.BYTES + Long.BYTES + 3 * Integer.BYTES;
 

@@ -6,6 +6,8 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +20,7 @@ final class Outbox {
     /** What the outboxes of a server share. */
     record Sender(String name, Account account, MessageSource source, LoopContext firstLoop, AtomicLong channels) {}
 
-    private record Waiting(byte[] subject, byte[] message) {}
+    private record Waiting(byte[] subject, List<ByteBuffer> parts, int length) {}
 
     /** Routes and gateways do not apply {@code max_payload}. Small pieces mostly lie whole in one read, which saves the receiver a copy. */
     private static final int PIECE_BYTES = 30 << 10;
@@ -47,10 +49,14 @@ final class Outbox {
     }
 
     /** Drops the message if the server has not taken much that was sent before. */
-    void add(String topic, byte[] message) {
+    void add(String topic, List<ByteBuffer> parts) {
         if (waitingBytes.get() < WAITING_BYTES_MAX) {
-            waitingBytes.addAndGet(message.length);
-            waiting.add(new Waiting((address + topic).getBytes(US_ASCII), message));
+            int length = 0;
+            for (ByteBuffer part : parts) {
+                length += part.remaining();
+            }
+            waitingBytes.addAndGet(length);
+            waiting.add(new Waiting((address + topic).getBytes(US_ASCII), parts, length));
             callLoop();
         }
     }
@@ -90,19 +96,33 @@ final class Outbox {
     }
 
     private int publishPiece(Waiting next, int bytesMax) {
-        byte[] message = next.message();
-        byte[] head = new Fragment(sender.name(), channel, number, message.length, offset).toBytes();
-        int length = Math.min(bytesMax, message.length - offset);
+        byte[] head = new Fragment(sender.name(), channel, number, next.length(), offset).toBytes();
+        int length = Math.min(bytesMax, next.length() - offset);
         outbound.to(next.subject()).openBody(0, head.length + length);
-        outbound.put(head).put(message, offset, length).close();
+        outbound.put(head);
+        putPiece(next.parts(), length);
+        outbound.close();
         loop.router().publish(outbound.view(), loop.router().cacheOf(sender.account()), sender.source());
         offset += length;
-        if (offset == message.length) {
+        if (offset == next.length()) {
             waiting.remove();
-            waitingBytes.addAndGet(-message.length);
+            waitingBytes.addAndGet(-next.length());
             number++;
             offset = 0;
         }
         return next.subject().length + head.length + length;
+    }
+
+    /** Copies {@code length} bytes from the present offset on. */
+    private void putPiece(List<ByteBuffer> parts, int length) {
+        int partStart = 0;
+        for (ByteBuffer part : parts) {
+            int from = Math.max(offset - partStart, 0);
+            int to = Math.min(offset + length - partStart, part.remaining());
+            if (from < to) {
+                outbound.put(part.array(), part.arrayOffset() + part.position() + from, to - from);
+            }
+            partStart += part.remaining();
+        }
     }
 }

@@ -11,6 +11,7 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.replication.PeerNetwork;
 import dev.natsbroker.broker.replication.RareWarning;
 import dev.natsbroker.broker.runtime.ServerLog;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -67,17 +68,17 @@ public final class SystemNetwork implements PeerNetwork, AutoCloseable {
     }
 
     @Override
-    public void send(String server, String topic, byte[] message) {
+    public void send(String server, String topic, List<ByteBuffer> parts) {
         if (!isClosed) {
             outboxes.computeIfAbsent(server, name -> new Outbox(sender, addressOf(hash(name))))
-                    .add(topic, message);
+                    .add(topic, parts);
         }
     }
 
     @Override
     public void broadcast(String topic, byte[] message) {
         if (!isClosed) {
-            toEverybody.add(topic, message);
+            toEverybody.add(topic, List.of(ByteBuffer.wrap(message)));
         }
     }
 

@@ -38,14 +38,24 @@ record Append(
         return length;
     }
 
-    void write(ByteBuffer bytes) {
-        bytes.putLong(term).putLong(call).putLong(committed).putLong(oldestCheckpoint);
-        bytes.putLong(previous.term()).putLong(previous.index());
-        bytes.putLong(acknowledged.term()).putLong(acknowledged.index()).put((byte) (isVoter ? 1 : 0));
+    /** Its bytes, of which those of the entries' data are not copied. */
+    List<ByteBuffer> toParts() {
+        ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
+        head.putLong(term).putLong(call).putLong(committed).putLong(oldestCheckpoint);
+        head.putLong(previous.term()).putLong(previous.index());
+        head.putLong(acknowledged.term()).putLong(acknowledged.index()).put((byte) (isVoter ? 1 : 0));
+        List<ByteBuffer> parts = new ArrayList<>(1 + 2 * entries.size());
+        parts.add(head.flip());
         for (Entry entry : entries) {
-            bytes.putLong(entry.term()).putInt(entry.tag()).putInt(entry.length());
-            bytes.put(entry.data().duplicate());
+            ByteBuffer entryHead = ByteBuffer.allocate(ENTRY_HEAD_BYTES);
+            parts.add(entryHead
+                    .putLong(entry.term())
+                    .putInt(entry.tag())
+                    .putInt(entry.length())
+                    .flip());
+            parts.add(entry.data());
         }
+        return parts;
     }
 
     static Append read(ByteBuffer bytes) {

@@ -14,7 +14,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
  * @param checkpoint the index of its owner's checkpoint
  */
 record Appended(long leaderTerm, long call, long term, boolean fits, long index, long committed, long checkpoint) {
-    static final int BYTES = 6 * Long.BYTES + 1;
+    private static final int BYTES = 6 * Long.BYTES + 1;
 
     static Appended of(Append request, AppendEntriesReplyProto reply, long committed, long checkpoint) {
         boolean fits = reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS;
@@ -22,9 +22,10 @@ record Appended(long leaderTerm, long call, long term, boolean fits, long index,
         return new Appended(request.term(), request.call(), reply.getTerm(), fits, index, committed, checkpoint);
     }
 
-    void write(ByteBuffer bytes) {
+    byte[] toBytes() {
+        ByteBuffer bytes = ByteBuffer.allocate(BYTES);
         bytes.putLong(leaderTerm).putLong(call).putLong(term).put((byte) (fits ? 1 : 0));
-        bytes.putLong(index).putLong(committed).putLong(checkpoint);
+        return bytes.putLong(index).putLong(committed).putLong(checkpoint).array();
     }
 
     static Appended read(ByteBuffer bytes) {

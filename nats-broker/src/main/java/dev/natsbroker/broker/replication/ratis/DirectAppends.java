@@ -75,7 +75,7 @@ final class DirectAppends {
                     last,
                     committed,
                     engine.seat.checkpoint().index());
-            engine.wire.send(Packet.Kind.APPENDED, leader, Appended.BYTES, answer::write);
+            engine.wire.send(Packet.Kind.APPENDED, leader, answer.toBytes());
             commitUpTo(last, request);
         });
         if (request.committed() <= request.previous().index()) {

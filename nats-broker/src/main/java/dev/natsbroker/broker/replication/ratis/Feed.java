@@ -204,12 +204,11 @@ final class Feed {
                 acknowledged,
                 isVoter(),
                 entries);
-        int bytes = request.length();
-        engine.wire.send(Packet.Kind.APPEND, id(), bytes, request::write);
+        engine.wire.send(Packet.Kind.APPEND, id(), request.toParts());
         // A follower takes a commit only as far as it has the entries on disk.
         toldCommitted = Math.min(committed, entries.isEmpty() ? matched() : previous.index() + entries.size());
         idleTicks = 0;
-        return bytes;
+        return request.length();
     }
 
     void answered(Appended answer) {

@@ -34,17 +34,16 @@ record Packet(Kind kind, RaftPeerId from, RaftPeerId to, Stamp stamp, ByteBuffer
 
     private static final Kind[] KINDS = Kind.values();
 
-    /** A buffer with the head and room for the body. */
-    static ByteBuffer begin(Kind kind, RaftPeerId from, RaftPeerId to, Stamp stamp, int bodyBytes) {
+    /** What stands before the body. */
+    static byte[] head(Kind kind, RaftPeerId from, RaftPeerId to, Stamp stamp) {
         ByteString sender = from.toByteString();
         ByteString receiver = to.toByteString();
-        ByteBuffer bytes = ByteBuffer.allocate(
-                1 + 2 * Character.BYTES + sender.size() + receiver.size() + Stamp.BYTES + bodyBytes);
+        ByteBuffer bytes = ByteBuffer.allocate(1 + 2 * Character.BYTES + sender.size() + receiver.size() + Stamp.BYTES);
         bytes.put((byte) kind.ordinal());
         sender.copyTo(bytes.putChar((char) sender.size()));
         receiver.copyTo(bytes.putChar((char) receiver.size()));
         stamp.write(bytes);
-        return bytes;
+        return bytes.array();
     }
 
     static Packet read(byte[] message) {

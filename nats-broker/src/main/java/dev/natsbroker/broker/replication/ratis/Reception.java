@@ -113,7 +113,7 @@ final class Reception implements PeerNetwork.Receiver {
                     if (failure == null) {
                         Appended answer = Appended.of(
                                 request, reply, committed, seat.checkpoint().index());
-                        engine.wire.send(Packet.Kind.APPENDED, leader, Appended.BYTES, answer::write);
+                        engine.wire.send(Packet.Kind.APPENDED, leader, answer.toBytes());
                     } else if (failure instanceof IOException) {
                         dropped(Peers.serverOf(leader), failure);
                     }

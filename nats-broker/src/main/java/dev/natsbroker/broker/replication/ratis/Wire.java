@@ -2,7 +2,8 @@ package dev.natsbroker.broker.replication.ratis;
 
 import dev.natsbroker.broker.replication.PeerNetwork;
 import java.nio.ByteBuffer;
-import java.util.function.Consumer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -16,19 +17,20 @@ record Wire(
         RaftPeerId self,
         Function<RaftPeerId, Stamp> stamps) {
 
-    void send(Packet.Kind kind, RaftPeerId to, int bodyBytes, Consumer<ByteBuffer> body) {
-        ByteBuffer packet = Packet.begin(kind, self, to, stamps.apply(to), bodyBytes);
-        body.accept(packet);
-        network.send(Peers.serverOf(to), topic, packet.array());
+    /** @param body is not copied, so nobody may change it */
+    void send(Packet.Kind kind, RaftPeerId to, List<ByteBuffer> body) {
+        List<ByteBuffer> parts = new ArrayList<>(1 + body.size());
+        parts.add(ByteBuffer.wrap(Packet.head(kind, self, to, stamps.apply(to))));
+        parts.addAll(body);
+        network.send(Peers.serverOf(to), topic, parts);
     }
 
     void send(Packet.Kind kind, RaftPeerId to, byte[] body) {
-        send(kind, to, body.length, packet -> packet.put(body));
+        send(kind, to, List.of(ByteBuffer.wrap(body)));
     }
 
     void askToJoin() {
-        network.broadcast(
-                topic, Packet.begin(Packet.Kind.JOIN, self, self, Stamp.NONE, 0).array());
+        network.broadcast(topic, Packet.head(Packet.Kind.JOIN, self, self, Stamp.NONE));
     }
 
     /** The head of a request as Ratis wants it. */

@@ -57,7 +57,7 @@ final class Witness {
     private void announce() {
         for (RaftPeerId member : members) {
             if (!member.equals(engine.wire.self())) {
-                engine.wire.send(Packet.Kind.GENERATION, member, new byte[0]);
+                engine.wire.send(Packet.Kind.GENERATION, member, List.of());
             }
         }
     }

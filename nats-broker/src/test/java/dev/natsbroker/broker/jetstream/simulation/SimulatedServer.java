@@ -32,12 +32,14 @@ import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.replication.Consensus;
+import dev.natsbroker.broker.replication.Parts;
 import dev.natsbroker.broker.replication.PeerNetwork;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.RouterPublishers;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -254,7 +256,8 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
     }
 
     @Override
-    public void send(String server, String topic, byte[] message) {
+    public void send(String server, String topic, List<ByteBuffer> parts) {
+        byte[] message = Parts.join(parts);
         SimulatedServer other = world.servers.get(server);
         boolean isCall = topic.startsWith("calls");
         sentCalls += isCall ? 1 : 0;

@@ -19,8 +19,8 @@ class FragmentTest {
 
     @Test
     void shouldKeepItsBytes() {
-        assertThat(HexFormat.of().formatHex(HEAD.toBytes())).isEqualTo("02" + AFTER_VERSION);
-        assertThat(read("02" + AFTER_VERSION)).isEqualTo(HEAD);
+        assertThat(HexFormat.of().formatHex(HEAD.toBytes())).isEqualTo("03" + AFTER_VERSION);
+        assertThat(read("03" + AFTER_VERSION)).isEqualTo(HEAD);
     }
 
     @Test

@@ -8,7 +8,9 @@ import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.conformance.Await;
 import dev.natsbroker.broker.conformance.RawClient;
+import dev.natsbroker.broker.replication.Parts;
 import dev.natsbroker.broker.runtime.ServerLog;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -90,6 +92,26 @@ class SystemNetworkTest implements ServerLog {
             assertThat(Arrays.mismatch(received.get(i).message(), sent.get(i))).isEqualTo(-1);
             assertThat(received.get(i).from()).isEqualTo("b.with blank");
         }
+    }
+
+    @Test
+    void shouldCarryThePartsOfAMessageAsOne() {
+        repeatUntilReceived(listen(a, "ready"), () -> b.send("a", "ready", new byte[0]));
+        List<Received> received = listen(a, "data");
+        byte[] source = new byte[200_000];
+        new Random(1).nextBytes(source);
+        List<ByteBuffer> parts = List.of(
+                ByteBuffer.wrap(source, 7, 3),
+                ByteBuffer.allocate(0),
+                ByteBuffer.wrap(source).slice(50, 100_000).position(11),
+                ByteBuffer.wrap(source, 0, 40_000));
+        byte[] whole = Parts.join(parts);
+
+        b.send("a", "data", parts);
+
+        Await.until("the message", () -> !received.isEmpty());
+        assertThat(Arrays.mismatch(received.get(0).message(), whole)).isEqualTo(-1);
+        assertThat(Parts.join(parts)).as("the parts, unchanged").hasSameSizeAs(whole);
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.replication.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.Parts;
 import dev.natsbroker.broker.replication.log.Entry;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -25,11 +26,8 @@ class AppendBytesTest {
                 0000000000000008 0000000000000006 0000000000000007 0000000000000004 01
                 0000000000000009 0000000a 00000002 cafe
                 """);
-        ByteBuffer written = ByteBuffer.allocate(request.length());
 
-        request.write(written);
-
-        assertThat(written.array()).isEqualTo(pinned.array());
+        assertThat(Parts.join(request.toParts())).isEqualTo(pinned.array()).hasSize(request.length());
         assertThat(Append.read(pinned)).isEqualTo(request);
     }
 
@@ -40,11 +38,8 @@ class AppendBytesTest {
                 0000000000000008 0000000000000002 0000000000000009 01
                 0000000000000007 0000000000000005 0000000000000003
                 """);
-        ByteBuffer written = ByteBuffer.allocate(Appended.BYTES);
 
-        answer.write(written);
-
-        assertThat(written.array()).isEqualTo(pinned.array());
+        assertThat(answer.toBytes()).isEqualTo(pinned.array());
         assertThat(Appended.read(pinned)).isEqualTo(answer);
     }
 }

@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.replication.ratis;
 
+import dev.natsbroker.broker.replication.Parts;
 import dev.natsbroker.broker.replication.PeerNetwork;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -30,8 +32,8 @@ final class MemoryNetwork {
     PeerNetwork endOf(String name) {
         return new PeerNetwork() {
             @Override
-            public void send(String server, String topic, byte[] message) {
-                deliver(server::equals, topic, message);
+            public void send(String server, String topic, List<ByteBuffer> parts) {
+                deliver(server::equals, topic, Parts.join(parts));
             }
 
             @Override

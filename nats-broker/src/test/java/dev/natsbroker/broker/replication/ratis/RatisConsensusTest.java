@@ -326,8 +326,7 @@ class RatisConsensusTest {
         found(1);
 
         for (Packet.Kind kind : Packet.Kind.values()) {
-            byte[] empty = Packet.begin(kind, Peers.idOf("s9", "any"), Peers.idOf("s0", "store0"), Stamp.NONE, 0)
-                    .array();
+            byte[] empty = Packet.head(kind, Peers.idOf("s9", "any"), Peers.idOf("s0", "store0"), Stamp.NONE);
             group.network.endOf("s9").send("s0", "raft-group", empty);
         }
         for (int kind = 0; kind < 10; kind++) {
