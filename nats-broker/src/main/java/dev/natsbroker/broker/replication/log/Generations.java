@@ -51,6 +51,11 @@ public final class Generations {
         for (int left = bytes.getInt(); left > 0; left--) {
             others.put(bytes.getInt(), bytes.getLong());
         }
+        // After a kill or a failed sync the page cache may show a generation that the device does not have.
+        try (DiskFile file = disk.openExisting(path)) {
+            CheckedFile.write(file, encode(own, others));
+            file.force();
+        }
         return new Generations(disk.openExisting(path), own, others);
     }
 
@@ -76,6 +81,11 @@ public final class Generations {
         }
         others.put(key, generation);
         return true;
+    }
+
+    /** Makes room for a lower generation of {@code member}. */
+    public synchronized void forget(String member) {
+        others.remove(member.hashCode());
     }
 
     /** Not forced: to forget what was heard only weakens the check, and {@link #advance} forces it later. */

@@ -29,7 +29,11 @@ record Packet(Kind kind, RaftPeerId from, RaftPeerId to, Stamp stamp, ByteBuffer
         /** To everybody: the sender asks to be admitted. */
         JOIN,
         /** Nothing but the {@link Stamp}. */
-        GENERATION
+        GENERATION;
+
+        boolean isBallot() {
+            return this == VOTE || this == VOTED;
+        }
     }
 
     private static final Kind[] KINDS = Kind.values();

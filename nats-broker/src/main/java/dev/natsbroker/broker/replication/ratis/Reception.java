@@ -33,9 +33,14 @@ final class Reception implements PeerNetwork.Receiver {
             if (!Peers.serverOf(packet.from()).equals(server)) {
                 throw new IllegalArgumentException("it names another sender");
             }
-            if (packet.kind() == Packet.Kind.JOIN || packet.to().equals(engine.wire.self())) {
-                engine.witness.received(packet.from(), packet.stamp());
+            if (packet.kind() == Packet.Kind.JOIN) {
+                engine.witness.tell(packet.from()); // a member that has just started waits for that
                 dispatch(packet.kind(), packet.from(), packet.body());
+            } else if (packet.to().equals(engine.wire.self())) {
+                engine.witness.received(packet.from(), packet.stamp());
+                if (!packet.kind().isBallot() || engine.witness.mayElect()) { // a candidate asks again
+                    dispatch(packet.kind(), packet.from(), packet.body());
+                }
             }
         } catch (DamagedLogException e) {
             engine.fail(e);

@@ -5,6 +5,8 @@ import dev.natsbroker.broker.replication.log.Generations;
 import dev.natsbroker.broker.replication.log.LogStore;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
@@ -15,11 +17,15 @@ final class Witness {
     private static final int BUSY_TICKS = 10;
     private static final int IDLE_TICKS = 600;
 
+    /** For so long after its start a replica waits for the word of all members, before it takes part in an election without it. */
+    private static final int HEARING_TICKS = 10;
+
     private final Engine engine;
     private final LogStore store;
     private final Generations generations;
     private volatile List<RaftPeerId> members = List.of();
-    private long ticks;
+    private final Set<RaftPeerId> heard = ConcurrentHashMap.newKeySet();
+    private volatile long ticks;
     private long advancedTick = -IDLE_TICKS;
     private long advancedIndex;
 
@@ -37,29 +43,39 @@ final class Witness {
     /** Without a leader the generation stands still: an old copy that runs alone must not catch up with what the others remember. */
     void tick() {
         review();
-        ticks++;
+        long tick = ticks;
+        ticks = tick + 1;
         int pause = store.durable() == advancedIndex ? IDLE_TICKS : BUSY_TICKS;
-        if (ticks - advancedTick >= pause && engine.leader() != null) {
-            advancedTick = ticks;
+        if (tick - advancedTick >= pause && engine.leader() != null) {
+            advancedTick = tick;
             advancedIndex = store.durable();
             engine.inBackground(this::advance);
-        } else if (ticks % BUSY_TICKS == 0) {
+        } else if (tick % BUSY_TICKS == 0) {
             announce();
         }
     }
 
     private void advance() throws IOException {
         store.advanceGeneration();
-        announce();
+        engine.execute(this::announce);
     }
 
     /** Followers send each other nothing else. */
     private void announce() {
-        for (RaftPeerId member : members) {
-            if (!member.equals(engine.wire.self())) {
-                engine.wire.send(Packet.Kind.GENERATION, member, List.of());
-            }
+        members.forEach(this::tell);
+    }
+
+    /** Sends a member nothing but a stamp. */
+    void tell(RaftPeerId member) {
+        if (members.contains(member) && !member.equals(engine.wire.self())) {
+            engine.wire.send(Packet.Kind.GENERATION, member, List.of());
         }
+    }
+
+    /** Whether this replica may vote and count votes: a member that knows better must not be outrun by one that does not. */
+    boolean mayElect() {
+        return ticks > HEARING_TICKS
+                || members.stream().allMatch(member -> heard.contains(member) || member.equals(engine.wire.self()));
     }
 
     /**
@@ -76,6 +92,13 @@ final class Witness {
             throw new DamagedLogException("the log in " + engine.seat.membership.directory()
                     + " is from an old copy of the disk: it has generation " + generations.own() + ", and server '"
                     + Peers.serverOf(from) + "' has seen " + stamp.receiver());
+        }
+        if (ticks <= HEARING_TICKS) {
+            heard.add(from);
+        }
+        if (members.size() == 2 && stamp.sender() < generations.of(from.toString())) {
+            generations.forget(
+                    from.toString()); // a copy that has caught up must not be accused when a third member joins
         }
         if (generations.heard(from.toString(), stamp.sender())) {
             engine.inBackground(store::saveGenerations);

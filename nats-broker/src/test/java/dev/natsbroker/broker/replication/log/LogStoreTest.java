@@ -82,6 +82,24 @@ class LogStoreTest {
         assertThat(generations.of("member10")).isZero();
     }
 
+    @Test
+    void shouldShowNoGenerationThatALossOfPowerTakesBack() throws IOException {
+        for (int seed = 0; seed < 20; seed++) {
+            disk = new SimulatedDisk(seed);
+            LogStore killed = create();
+            disk.takeImageAfter(seed % 4, false);
+            while (!disk.isImageTaken()) {
+                killed.advanceGeneration();
+            }
+            disk = disk.image(false);
+            long shown = open().generations().own();
+
+            disk = disk.image(true);
+
+            assertThat(open().generations().own()).as("seed " + seed).isEqualTo(shown);
+        }
+    }
+
     private LogStore liveUntilCrash(LogStore store, Random random) throws IOException {
         disk.takeImageAfter(random.nextInt(80), random.nextInt(4) > 0);
         Outline before;

@@ -9,6 +9,8 @@ import dev.natsbroker.broker.replication.log.LogStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,19 +34,33 @@ class OldCopyTest {
         group.close();
     }
 
-    /** Takes the copy, and waits until the witness has heard of a later generation. */
-    private void foundAndCopy(int size) {
+    private void found(int size) {
         group = new TestGroup(directory, size);
         witness = group.member(size - 1);
         restored = group.member(size - 2);
         group.commit("first");
         group.awaitEverywhere("first");
+    }
+
+    private void foundAndCopy(int size) {
+        found(size);
+        takeCopy();
+    }
+
+    private void takeCopy() {
         restored.log.close();
         copy = restored.disk.copy();
-        long copied = generationsOn(restored).own();
+        restartUntilHeard();
+    }
+
+    /** Waits until the witness has heard of the generation that follows a start. */
+    private void restartUntilHeard() {
+        restored.log.close();
+        long before = generationsOn(restored).own();
         group.reopen(restored);
-        String id = Peers.idOf(restored.name, "store" + (size - 2)).toString();
-        group.await("a later generation", () -> generationsOn(witness).of(id) > copied);
+        String id = Peers.idOf(restored.name, "store" + group.members.indexOf(restored))
+                .toString();
+        group.await("a later generation", () -> generationsOn(witness).of(id) > before);
     }
 
     private Generations generationsOn(TestMember member) {
@@ -83,9 +99,28 @@ class OldCopyTest {
         group.awaitEverywhere("first", "acknowledged", "last");
     }
 
+    /** The one that lacks the block is the first leader, which stands at once. */
+    @Test
+    void shouldHearAllMembersBeforeTheCopyVotes() {
+        found(3);
+        group.member(0).log.close();
+        takeCopy();
+        group.commit("acknowledged");
+        stopAllAndRestore();
+
+        List.of(witness, restored, group.member(0)).forEach(group::reopen);
+
+        group.await("the finding", () -> restored.hasLogged(FINDING));
+        group.commit("last");
+        group.awaitEverywhere("first", "acknowledged", "last");
+    }
+
     @Test
     void shouldLetACopyCatchUpInAGroupOfTwo() {
         foundAndCopy(2);
+        for (int i = 0; i < 5; i++) {
+            restartUntilHeard();
+        }
         group.commit("acknowledged");
         stopAllAndRestore();
 
@@ -93,6 +128,10 @@ class OldCopyTest {
 
         group.commit("last");
         group.awaitEverywhere("first", "acknowledged", "last");
+        TestMember third = group.add("s2", false);
+        group.members.forEach(member -> member.log.members(Set.of("s0", "s1", "s2"), Set.of()));
+        group.await("a third member", third::votes);
+        restartUntilHeard();
         assertThat(restored.hasLogged(FINDING)).isFalse();
     }
 
