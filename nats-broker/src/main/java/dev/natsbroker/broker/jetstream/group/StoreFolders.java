@@ -29,8 +29,8 @@ import java.util.function.Consumer;
  */
 record StoreFolders(FileStoreContext context, Path directory) {
 
-    /** Opening is mostly work for the processor. More threads starve the JIT compiler, so that a start runs interpreted for much longer. */
-    private static final int OPENING_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
+    /** For each group, and all groups load at once. Dozens of threads starve the JIT compiler, so that a start runs interpreted for long. */
+    private static final int OPENING_THREADS = 2;
 
     /** A store with what it says of its stream, which takes too long to read for a lane that opens thousands. */
     record Opened(FileStreamStore store, StreamDefinition definition) {}
