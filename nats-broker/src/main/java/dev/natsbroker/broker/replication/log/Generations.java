@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.replication.log;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
 import java.io.IOException;
@@ -7,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The file {@code generations}, which tells a replica from an old copy of it. A replica counts its generation up while it takes part, and the
@@ -23,16 +26,16 @@ public final class Generations {
 
     /**
      * By the hash of a member's id; the one whose news is oldest comes first. If two ids ever shared a hash, one member would join again with
-     * a new id.
+     * a new id. A change replaces the map.
      */
-    private final Map<Integer, Long> others;
+    private final AtomicReference<Map<Integer, Long>> others;
 
     private volatile long own;
 
     private Generations(DiskFile file, long own, Map<Integer, Long> others) {
         this.file = file;
         this.own = own;
-        this.others = others;
+        this.others = new AtomicReference<>(others);
     }
 
     static void create(Disk disk, Path directory) throws IOException {
@@ -65,47 +68,55 @@ public final class Generations {
     }
 
     /** The highest generation that {@code member} was heard to have, or 0. */
-    public synchronized long of(String member) {
-        return others.getOrDefault(member.hashCode(), 0L);
+    public long of(String member) {
+        return others().getOrDefault(member.hashCode(), 0L);
+    }
+
+    private Map<Integer, Long> others() {
+        return requireNonNull(others.get());
     }
 
     /** Notes the generation of another member in memory, and returns whether it is news. */
-    public synchronized boolean heard(String member, long generation) {
-        int key = member.hashCode();
-        if (generation <= others.getOrDefault(key, 0L)) {
+    public boolean heard(String member, long generation) {
+        if (generation <= of(member)) {
             return false;
         }
-        others.remove(key);
-        if (others.size() == MEMBERS_MAX) {
-            others.remove(others.keySet().iterator().next());
-        }
-        others.put(key, generation);
+        others.updateAndGet(before -> {
+            Map<Integer, Long> after = without(before, member);
+            if (after.size() == MEMBERS_MAX) {
+                after.remove(after.keySet().iterator().next());
+            }
+            after.put(member.hashCode(), Math.max(generation, before.getOrDefault(member.hashCode(), 0L)));
+            return after;
+        });
         return true;
     }
 
     /** Makes room for a lower generation of {@code member}. */
-    public synchronized void forget(String member) {
-        others.remove(member.hashCode());
+    public void forget(String member) {
+        others.updateAndGet(before -> without(before, member));
+    }
+
+    private static Map<Integer, Long> without(Map<Integer, Long> generations, String member) {
+        Map<Integer, Long> rest = new LinkedHashMap<>(generations);
+        rest.remove(member.hashCode());
+        return rest;
     }
 
     /** Not forced: to forget what was heard only weakens the check, and {@link #advance} forces it later. */
     void save() throws IOException {
-        CheckedFile.write(file, encode(own));
+        CheckedFile.write(file, encode(own, others()));
     }
 
     void advance() throws IOException {
         long next = own + 1;
-        CheckedFile.write(file, encode(next));
+        CheckedFile.write(file, encode(next, others()));
         file.force();
         own = next;
     }
 
     void close() throws IOException {
         file.close();
-    }
-
-    private synchronized ByteBuffer encode(long generation) {
-        return encode(generation, others);
     }
 
     /** Always of one length, so that it is written in place, on a full disk too. */
