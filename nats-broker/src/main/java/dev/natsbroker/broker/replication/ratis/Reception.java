@@ -33,20 +33,23 @@ final class Reception implements PeerNetwork.Receiver {
             if (!Peers.serverOf(packet.from()).equals(server)) {
                 throw new IllegalArgumentException("it names another sender");
             }
-            if (packet.kind() == Packet.Kind.JOIN) {
-                engine.witness.tell(packet.from()); // a member that has just started waits for that
+            if (packet.kind() == Packet.Kind.JOIN || accept(packet)) {
                 dispatch(packet.kind(), packet.from(), packet.body());
-            } else if (packet.to().equals(engine.wire.self())) {
-                engine.witness.received(packet.from(), packet.stamp());
-                if (!packet.kind().isBallot() || engine.witness.mayElect()) { // a candidate asks again
-                    dispatch(packet.kind(), packet.from(), packet.body());
-                }
             }
         } catch (DamagedLogException e) {
             engine.fail(e);
         } catch (IOException | RuntimeException e) {
             dropped(server, e);
         }
+    }
+
+    /** Shows a packet for this member to the witness. A ballot that comes too early is dropped: the candidate asks again. */
+    private boolean accept(Packet packet) throws DamagedLogException {
+        if (!packet.to().equals(engine.wire.self())) {
+            return false;
+        }
+        engine.witness.received(packet.from(), packet.stamp());
+        return !packet.kind().isBallot() || engine.witness.mayElect();
     }
 
     private void dropped(String server, Throwable e) {
@@ -70,7 +73,10 @@ final class Reception implements PeerNetwork.Receiver {
             case VOTED -> engine.ballots.answered(RequestVoteReplyProto.parseFrom(body));
             case TAKE_OVER -> pass(from, StartLeaderElectionRequestProto.parseFrom(body), doubting(this::takeOver));
             case BASE -> pass(from, Base.read(body), this::goOnAfter);
-            case JOIN -> engine.execute(() -> engine.admissions.asked(from));
+            case JOIN -> {
+                engine.witness.tell(from); // a member that has just started waits for that
+                engine.execute(() -> engine.admissions.asked(from));
+            }
             case GENERATION -> {}
         }
     }

@@ -97,8 +97,8 @@ final class Witness {
             heard.add(from);
         }
         if (members.size() == 2 && stamp.sender() < generations.of(from.toString())) {
-            generations.forget(
-                    from.toString()); // a copy that has caught up must not be accused when a third member joins
+            // A copy that has caught up must not be accused when a third member joins.
+            generations.forget(from.toString());
         }
         if (generations.heard(from.toString(), stamp.sender())) {
             engine.inBackground(store::saveGenerations);
