@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.jetstream.journal.SharedLog;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
+import dev.natsbroker.broker.jetstream.store.file.UnwrittenTails;
 import dev.natsbroker.broker.jetstream.stream.core.CommitQueue;
 
 /** A replicated log on a lane, with the answers that wait for it. Owned by the lane. */
@@ -18,7 +19,10 @@ public final class AttachedLog {
         this.stores = stores;
         this.lane = lane;
         this.log = log;
-        log.opened(opened, UNWRITTEN_BYTES_MAX);
+        // A commit takes long enough for the leader to write its streams' files meanwhile.
+        log.opened(
+                opened,
+                new UnwrittenTails(UNWRITTEN_BYTES_MAX, () -> !log.commits().isEmpty()));
         lane.add(log);
     }
 

@@ -102,8 +102,13 @@ final class LaneLog implements LogListener {
 
     /** @param unwrittenMax how much the streams may hold in memory only, in bytes */
     void opened(SharedLog log, long unwrittenMax) {
+        opened(log, new UnwrittenTails(unwrittenMax));
+    }
+
+    /** @param unwritten counts what the streams hold in memory only */
+    void opened(SharedLog log, UnwrittenTails unwritten) {
         current.opened(log);
-        tails = new UnwrittenTails(unwrittenMax);
+        tails = unwritten;
         readCache = new ReadCache(); // the old one may hold messages that were lost, and whose sequences are used again
         commits().resume(log.durablePosition()); // requests for older state do not wait
         available = true;
@@ -143,6 +148,7 @@ final class LaneLog implements LogListener {
             return false;
         }
         own.commit(!commits().isEmpty());
+        tails.writePostponed();
         return own.isOverloaded();
     }
 

@@ -33,6 +33,8 @@ final class SegmentWriter {
     private int unwritten;
     /** Whether it stands in the row there. */
     private boolean inRow;
+    /** Whether its full tail waits there for the end of the batch. */
+    private boolean isPostponed;
 
     /** Written by the sync thread as well. */
     private volatile @Nullable Throwable failure;
@@ -115,11 +117,30 @@ final class SegmentWriter {
         if (newest == null || isAtEnd(newest, sequence, lengthMax)) {
             roll(sequence);
         }
-        if (core.tail.isFull()) {
+        if (core.tail.isFull() && !postponeWrite()) {
             spill();
         }
         core.tail.ensure(lengthMax);
         return core.tail.length;
+    }
+
+    private boolean postponeWrite() {
+        if (shared == null || !shared.isLogAwaited() || !core.tail.mayRunOver()) {
+            return false;
+        }
+        if (!isPostponed) {
+            isPostponed = true;
+            shared.postpones(this);
+        }
+        return true;
+    }
+
+    /** The log is on its way, so that there is time for a full tail. */
+    void writePostponed() {
+        isPostponed = false;
+        if (core.tail.isFull()) {
+            flushIfPossible();
+        }
     }
 
     /**
@@ -168,6 +189,9 @@ final class SegmentWriter {
     /** Throws if a small record could not be appended now; what is prepared here needs no space on the device afterwards. */
     void ensureRoom(long sequence) {
         prepare(sequence, RecordCodec.HEADER);
+        if (core.tail.isFull()) {
+            spill();
+        }
     }
 
     private boolean isAtEnd(Segment newest, long sequence, long lengthMax) {
@@ -288,6 +312,10 @@ final class SegmentWriter {
         Segment newest = core.segments.newest();
         Tail tail = core.tail;
         if (newest == null) {
+            return;
+        }
+        if (tail.hasRunOver()) {
+            flushForAppend();
             return;
         }
         byte[] written = tail.buffer;

@@ -9,6 +9,9 @@ import java.util.Arrays;
 final class Tail {
     private static final byte[] NOTHING = {};
 
+    /** A tail whose write is postponed grows to so many times its usual size. */
+    private static final int OVERRUN_FACTOR = 3;
+
     private final int usual;
 
     /** Holds {@link #length} bytes that belong at {@link #offset} of the file. */
@@ -53,6 +56,16 @@ final class Tail {
         return end() >= spillAt;
     }
 
+    /** Whether a full tail may take another record. */
+    boolean mayRunOver() {
+        return length / OVERRUN_FACTOR < usual;
+    }
+
+    /** Whether it has taken records since it was full. */
+    boolean hasRunOver() {
+        return offset + last >= spillAt;
+    }
+
     /** Up to where a full tail is to be written: the last multiple of its size. */
     int spillEnd() {
         return end() / usual * usual;
@@ -73,7 +86,9 @@ final class Tail {
         if (needed > Integer.MAX_VALUE - usual) {
             throw new IllegalArgumentException("A record of " + more + " bytes is too large");
         }
-        long roomy = needed <= usual ? Math.min(usual, Math.max(4096L, buffer.length * 4L)) : needed + usual / 8;
+        long roomy = needed <= usual
+                ? Math.min(usual, Math.max(4096L, buffer.length * 4L))
+                : needed + (isFull() ? usual : usual / 8);
         buffer = Arrays.copyOf(buffer, (int) Math.max(needed, roomy));
     }
 

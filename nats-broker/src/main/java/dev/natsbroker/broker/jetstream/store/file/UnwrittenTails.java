@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
 import java.util.ArrayDeque;
+import java.util.function.BooleanSupplier;
 
 /**
  * What the streams of a lane hold in memory and not in their files yet. It is bounded, so that there is space for all of it when the disk is
@@ -9,11 +10,35 @@ import java.util.ArrayDeque;
 public final class UnwrittenTails {
     private final long bytesMax;
     private final ArrayDeque<SegmentWriter> gathering = new ArrayDeque<>();
+    private final BooleanSupplier isLogAwaited;
+    private final ArrayDeque<SegmentWriter> postponed = new ArrayDeque<>();
     private long bytes;
 
-    /** At most about {@code bytesMax} in memory. */
+    /** At most about {@code bytesMax} in memory; a full tail is written at once. */
     public UnwrittenTails(long bytesMax) {
+        this(bytesMax, () -> false);
+    }
+
+    /** The same, but while {@code isLogAwaited} a full tail waits for {@link #writePostponed}, so that the log is on its way first. */
+    public UnwrittenTails(long bytesMax, BooleanSupplier isLogAwaited) {
         this.bytesMax = bytesMax;
+        this.isLogAwaited = isLogAwaited;
+    }
+
+    boolean isLogAwaited() {
+        return isLogAwaited.getAsBoolean();
+    }
+
+    /** {@code writer} has a full tail, and goes on filling it. */
+    void postpones(SegmentWriter writer) {
+        postponed.add(writer);
+    }
+
+    /** Writes the full tails that have waited. Called between two changes. */
+    public void writePostponed() {
+        while (!postponed.isEmpty()) {
+            postponed.remove().writePostponed();
+        }
     }
 
     /** {@code writer} begins to gather. */
