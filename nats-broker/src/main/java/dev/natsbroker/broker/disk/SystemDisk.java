@@ -68,7 +68,7 @@ final class SystemDisk implements Disk {
             return null;
         }
         FileChannel channel = openDirect(path, DIRECT.get());
-        if (channel == null || canRead(channel, path, pageBytes)) {
+        if (channel == null || canRead(channel, pageBytes)) {
             return channel == null ? null : new SystemDiskFile(path, channel);
         }
         channel.close();
@@ -83,13 +83,12 @@ final class SystemDisk implements Disk {
         }
     }
 
-    /** Some file systems take the option and refuse what is done with it, or want larger pages. */
-    private static boolean canRead(FileChannel channel, Path path, int pageBytes) {
+    /** Some file systems take the option and refuse what is done with it, or want larger pages; the channel checks the size itself. */
+    private static boolean canRead(FileChannel channel, int pageBytes) {
         try {
             ByteBuffer page = ByteBuffer.allocateDirect(2 * pageBytes).alignedSlice(pageBytes);
             channel.read(page.limit(pageBytes), 0);
-            long block = Files.getFileStore(path).getBlockSize();
-            return block > 0 && pageBytes % block == 0;
+            return true;
         } catch (RuntimeException | IOException e) {
             return false;
         }

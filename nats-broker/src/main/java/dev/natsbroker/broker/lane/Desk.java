@@ -8,6 +8,8 @@ final class Desk {
     private final LaneIntake intake;
     private @Nullable Parcel current;
     private final AtomicReference<@Nullable Parcel> spare = new AtomicReference<>();
+    /** A lane on another thread gives parcels back several at a time, and a new one would have to grow again. */
+    private final AtomicReference<@Nullable Parcel> secondSpare = new AtomicReference<>();
 
     Desk(LaneIntake intake) {
         this.intake = intake;
@@ -23,6 +25,9 @@ final class Desk {
         Parcel parcel = current;
         if (parcel == null) {
             parcel = spare.getAndSet(null);
+            if (parcel == null) {
+                parcel = secondSpare.getAndSet(null);
+            }
             if (parcel == null) {
                 parcel = new Parcel(intake, this);
             }
@@ -41,6 +46,8 @@ final class Desk {
 
     /** The lane has emptied a parcel, which can be filled again. */
     void giveBack(Parcel parcel) {
-        spare.set(parcel);
+        if (!spare.compareAndSet(null, parcel)) {
+            secondSpare.set(parcel);
+        }
     }
 }

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 /** Appends to the file of a segment in whole pages, past the page cache where that is offered. Owned by whoever writes the log. */
 final class SegmentOutput implements AutoCloseable {
     private static final int PAGE_BYTES = 4096;
-    private static final int BUFFER_BYTES = 512 << 10;
+    private static final int BUFFER_BYTES = 1 << 20;
     private static final int SMALL_WRITE_BYTES = 64 << 10;
     private static final byte[] ZEROS = new byte[PAGE_BYTES];
 

@@ -23,7 +23,7 @@ final class Outbox {
     private record Waiting(byte[] subject, List<ByteBuffer> parts, int length) {}
 
     /** Routes and gateways do not apply {@code max_payload}. Small pieces mostly lie whole in one read, which saves the receiver a copy. */
-    private static final int PIECE_BYTES = 30 << 10;
+    private static final int PIECE_BYTES = 60 << 10;
 
     private static final int TURN_BYTES = 1 << 20;
     private static final int WAITING_BYTES_MAX = 64 << 20;

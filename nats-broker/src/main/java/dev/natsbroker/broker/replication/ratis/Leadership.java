@@ -18,10 +18,14 @@ final class Leadership {
     /** For so long a commit may wait for entries that take the news along, and gathered blocks for a commit. */
     private static final long TELL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
+    /** A busy log waits for so many usual answers: one that is only a little late must not end the gathering. */
+    private static final int BUSY_TELL_ANSWERS = 5;
+
     private final Engine engine;
     private final Events events;
     private final List<Feed> feeds = new CopyOnWriteArrayList<>();
     private final AtomicBoolean willTell = new AtomicBoolean();
+    private volatile long tellNanos = TELL_NANOS;
     private long calls;
 
     Leadership(Engine engine) {
@@ -117,7 +121,7 @@ final class Leadership {
     void tellSoon() {
         if (willTell.compareAndSet(false, true)) {
             long committed = events.committed();
-            engine.schedule(() -> tell(committed), TELL_NANOS);
+            engine.schedule(() -> tell(committed), tellNanos);
         }
     }
 
@@ -135,11 +139,21 @@ final class Leadership {
             everywhere = Math.min(everywhere, feed.matched());
         }
         engine.store.release(everywhere);
+        tellNanos = hasAdvanced ? busyTellNanos() : TELL_NANOS;
 
         if (events.committed() > committed && !feeds.isEmpty()) {
             tellSoon();
         }
         engine.succession.advance();
+    }
+
+    private long busyTellNanos() {
+        long now = System.nanoTime();
+        long quickest = FeedPace.GATHER_NANOS / BUSY_TELL_ANSWERS;
+        for (Feed feed : feeds) {
+            quickest = Math.min(quickest, feed.answerNanos(now));
+        }
+        return Math.max(TELL_NANOS, BUSY_TELL_ANSWERS * quickest);
     }
 
     void tick() {
