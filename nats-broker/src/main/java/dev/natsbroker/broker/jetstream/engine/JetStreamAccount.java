@@ -14,9 +14,9 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -31,11 +31,10 @@ public final class JetStreamAccount {
     private final RegistryContext context;
     private final Account account;
     private final AccountResources resources;
-    private final Map<String, StreamEntry> streams = new TreeMap<>(Utf8Order.INSTANCE);
+    private final Map<String, StreamEntry> streams = new ConcurrentSkipListMap<>(Utf8Order.INSTANCE);
     private final StreamDeletions deletions = new StreamDeletions(runner());
     private final PendingChanges changes = new PendingChanges(runner());
     private final StreamRestores restores = new StreamRestores(this);
-    private volatile List<StreamEntry> snapshot = List.of();
 
     /** An account without streams, which may use what {@code limits} say. */
     public JetStreamAccount(RegistryContext context, Account account, JetStreamAccountOptions limits) {
@@ -64,9 +63,9 @@ public final class JetStreamAccount {
         return resources;
     }
 
-    /** The streams in the order of their names, as they were at some moment. Any thread may ask. */
+    /** The streams in the order of their names; one that comes or goes meanwhile may be among them or not. Any thread may ask. */
     public List<StreamEntry> snapshot() {
-        return snapshot;
+        return List.copyOf(streams.values());
     }
 
     /** The streams in the order of their names. */
@@ -194,11 +193,6 @@ public final class JetStreamAccount {
     void register(StreamEntry entry) {
         streams.put(entry.name(), entry);
         resources.reserve(entry.config(), 0);
-        publishSnapshot();
-    }
-
-    private void publishSnapshot() {
-        snapshot = List.copyOf(streams.values());
     }
 
     private CompletableFuture<StreamEntry> open(StreamEntry entry) {
@@ -260,7 +254,6 @@ public final class JetStreamAccount {
         if (streams.remove(entry.name(), entry)) {
             resources.reserve(
                     entry.config().toBuilder().maxBytes(0).build(), AccountResources.reservationOf(entry.config()));
-            publishSnapshot();
         }
     }
 

@@ -195,10 +195,9 @@ final class Consumers {
     }
 
     /** Reads the consumers' files when the stream is opened; of one that is missing or damaged, its copy. */
-    void load() throws IOException {
-        Disk disk = core.context.disk();
+    void load(FoundFiles found) throws IOException {
         Set<Path> states = new TreeSet<>();
-        for (Path path : disk.list(core.files.consumers())) {
+        for (Path path : found.consumers()) {
             Path state = StreamFiles.isConsumer(path) ? path : core.files.consumerOfCopy(path);
             if (state != null) {
                 states.add(state);

@@ -110,15 +110,16 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
             core.damage.mended(trouble);
         }
         core.damage.load(core.context.disk(), core.files.lost());
-        CheckpointFile checkpoint = new StoreRecovery(core, rest).load();
+        FoundFiles found = FoundFiles.list(core.context.disk(), core.files);
+        CheckpointFile checkpoint = new StoreRecovery(core, rest).load(found);
         replay.rest(rest);
-        remembered.load(checkpoint != null);
+        remembered.load(found, checkpoint != null);
         if (checkpoint != null) {
             replay.checkpointPosition = checkpoint.position();
             core.position = checkpoint.position();
             consumers.nextId(checkpoint.nextConsumer());
         }
-        consumers.load();
+        consumers.load(found);
         core.dirty |= checkpoint == null || description.isDirty() || !core.damage.isEmpty();
     }
 

@@ -82,12 +82,13 @@ final class IdFiles {
     /**
      * Reads what checkpoint {@code number} and those before it have written.
      *
+     * @param present the files in the directory of the messages
      * @param number the last checkpoint, or {@link Long#MAX_VALUE} if that is not known: the newest files count then
      * @return the highest number of a checkpoint that has left files
      */
-    long load(Disk disk, long number) throws IOException {
+    long load(Disk disk, List<Path> present, long number) throws IOException {
         List<PartName> found = new ArrayList<>();
-        for (Path path : disk.list(files.messages())) {
+        for (Path path : present) {
             PartName name = StreamFiles.idsName(path);
             if (name != null) {
                 found.add(name);

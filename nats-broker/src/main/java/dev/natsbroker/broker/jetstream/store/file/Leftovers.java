@@ -14,21 +14,21 @@ final class Leftovers {
     private final StreamCore core;
     private final Disk disk;
     private final SegmentRest rest;
-    private final List<Path> messageFiles;
+    private final FoundFiles found;
 
-    Leftovers(StreamCore core, SegmentRest rest) throws IOException {
+    Leftovers(StreamCore core, SegmentRest rest, FoundFiles found) {
         this.core = core;
         this.disk = core.context.disk();
         this.rest = rest;
-        this.messageFiles = disk.list(core.files.messages());
+        this.found = found;
     }
 
     /** Removes what was not written to its end. */
     void removeUnfinished() throws IOException {
-        removeUnfinished(disk.list(core.files.directory()));
-        removeUnfinished(messageFiles);
-        removeUnfinished(disk.list(core.files.consumers()));
-        rest.removeIfNeedless(messageFiles);
+        removeUnfinished(found.own());
+        removeUnfinished(found.messages());
+        removeUnfinished(found.consumers());
+        rest.removeIfNeedless(found.messages());
     }
 
     private void removeUnfinished(List<Path> files) throws IOException {
@@ -43,7 +43,7 @@ final class Leftovers {
     void removeUnnamed(CheckpointFile checkpoint) throws IOException {
         Map<Long, Integer> named = new TreeMap<>();
         checkpoint.segments().forEach(segment -> named.put(segment.first(), segment.generation()));
-        for (Path path : messageFiles) {
+        for (Path path : found.messages()) {
             SegmentName segment = StreamFiles.segmentName(path);
             SegmentName index = StreamFiles.indexName(path);
             if (index != null && !Integer.valueOf(index.generation()).equals(named.get(index.first()))) {

@@ -25,9 +25,9 @@ final class Remembered {
      *
      * @param checkpointed whether that is known; else the newest files count
      */
-    void load(boolean checkpointed) throws IOException {
+    void load(FoundFiles found, boolean checkpointed) throws IOException {
         Disk disk = core.context.disk();
-        long highest = ids.load(disk, checkpointed ? core.checkpointNumber : Long.MAX_VALUE);
+        long highest = ids.load(disk, found.messages(), checkpointed ? core.checkpointNumber : Long.MAX_VALUE);
         if (!checkpointed) {
             core.checkpointNumber = Math.max(core.checkpointNumber, highest); // the next one has to be newer
         }

@@ -47,9 +47,9 @@ final class StoreRecovery {
 
     /** Loads everything; returns the checkpoint that it stands at, or null if there was none to be trusted. */
     @Nullable
-    CheckpointFile load() throws IOException {
+    CheckpointFile load(FoundFiles found) throws IOException {
         CheckpointFile checkpoint = readCheckpoint();
-        Leftovers leftovers = new Leftovers(core, rest);
+        Leftovers leftovers = new Leftovers(core, rest, found);
         leftovers.removeUnfinished();
         List<SegmentEntry> entries = checkpoint != null ? checkpoint.segments() : entriesOfFiles();
         complete = checkpoint != null;
