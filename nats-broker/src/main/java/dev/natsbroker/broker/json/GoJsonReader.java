@@ -206,8 +206,25 @@ public final class GoJsonReader {
         return true;
     }
 
+    /** The syntax has been checked, so a number or a literal ends at the first byte that cannot belong to one. */
     void skipValue() {
-        at = JsonSyntax.end(b, at);
+        if (b[at] == '"') {
+            skipString();
+        } else if (b[at] == '{' || b[at] == '[') {
+            at = JsonSyntax.end(b, at);
+        } else {
+            while (b[at] > ' ' && b[at] != ',' && b[at] != '}' && b[at] != ']') {
+                at++;
+            }
+        }
+    }
+
+    private void skipString() {
+        int next = at + 1;
+        while (b[next] != '"') {
+            next += b[next] == '\\' ? 2 : 1;
+        }
+        at = next + 1;
     }
 
     private void skipBlanks() {

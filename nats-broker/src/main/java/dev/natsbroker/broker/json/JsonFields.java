@@ -1,7 +1,9 @@
 package dev.natsbroker.broker.json;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +26,12 @@ import tools.jackson.core.JsonGenerator;
 public final class JsonFields<T, B> {
     private final String goType;
     private final List<Field<T, B, ?>> fields;
+    private final Map<String, Field<T, B, ?>> byName = new HashMap<>();
 
     private JsonFields(String goType, List<Field<T, B, ?>> fields) {
         this.goType = goType;
         this.fields = List.copyOf(fields);
+        fields.forEach(field -> byName.putIfAbsent(field.name, field));
     }
 
     /**
@@ -79,16 +83,16 @@ public final class JsonFields<T, B> {
     }
 
     private @Nullable Field<T, B, ?> find(String name) {
-        Field<T, B, ?> inOtherCase = null;
+        Field<T, B, ?> exact = byName.get(name);
+        if (exact != null) {
+            return exact;
+        }
         for (Field<T, B, ?> field : fields) {
-            if (field.name.equals(name)) {
+            if (field.name.equalsIgnoreCase(name)) {
                 return field;
             }
-            if (inOtherCase == null && field.name.equalsIgnoreCase(name)) {
-                inOtherCase = field;
-            }
         }
-        return inOtherCase;
+        return null;
     }
 
     /** Collects the fields of a table. */

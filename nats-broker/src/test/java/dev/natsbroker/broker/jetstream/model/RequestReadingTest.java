@@ -118,6 +118,20 @@ class RequestReadingTest {
     }
 
     @Test
+    void shouldFindTheEndOfEachValueAmongEscapesAndBlanks() {
+        StreamConfig config = stream("""
+                {"description":"a\\\\","subjects":["\\"]"],"max_msgs":-1\t,"sealed":true\r
+                ,"mirror":null ,"deny_purge":false,"max_bytes":12}""").config();
+
+        assertThat(config.description()).isEqualTo("a\\");
+        assertThat(config.subjects()).containsExactly("\"]");
+        assertThat(config.maxMsgs()).isEqualTo(-1);
+        assertThat(config.sealed()).isTrue();
+        assertThat(config.denyPurge()).isFalse();
+        assertThat(config.maxBytes()).isEqualTo(12);
+    }
+
+    @Test
     void shouldClearPointersAndListsByNullAndKeepTheRest() {
         StreamConfig config = stream(
                         "{\"name\":\"A\",\"subjects\":[\"a\",null],\"mirror\":{\"name\":\"m\"},\"max_age\":5}"
