@@ -60,7 +60,7 @@ final class LeaderWatch {
         reviewsWithoutLeader++;
         noteLeader();
         read(wantedMode());
-        if (isLoading()) {
+        if (isStarting()) {
             reportedAt = cluster.pace().nanoTime();
         } else if (cluster.pace().hasPassed(REPORT_INTERVAL, reportedAt)
                 && cluster.catalog().isUsed(seat.group())) {
@@ -73,10 +73,10 @@ final class LeaderWatch {
         }
     }
 
-    /** Servers that start together elect a leader only when they have loaded their streams: no quorum is lost then. */
-    private boolean isLoading() {
+    /** No quorum is lost while this server loads its streams, or while a leader that was elected starts them. */
+    private boolean isStarting() {
         ReplicaStatus status = seat.status();
-        return !status.isLoaded() && status.trouble() == null;
+        return status.isLoaded() ? status.log().leader() != null : status.trouble() == null;
     }
 
     private FollowerReads.Mode wantedMode() {

@@ -85,6 +85,20 @@ class OperatorWarningsTest {
     }
 
     @Test
+    void shouldNotAskForAMajorityWhileAnElectedLeaderDoesNotServeYet() {
+        client.insist("STREAM.CREATE.s", "{'name':'s','num_replicas':3}", any -> true);
+        world.servers.values().forEach(server -> server.losesHeartbeats = true);
+
+        world.runFor(Duration.ofSeconds(30));
+        assertThat(world.story).noneMatch(line -> line.contains("has no leader, its streams wait"));
+
+        world.servers.get("S2").kill();
+        world.servers.get("S3").kill();
+        world.runFor(Duration.ofSeconds(30));
+        assertThat(linesOf("S1", "has no leader, its streams wait")).isNotEmpty();
+    }
+
+    @Test
     void shouldContinueWithWhatIsLeftIfAllReplicasAreDamaged() {
         client.insist("STREAM.CREATE.s", "{'name':'s','num_replicas':3}", any -> true);
         for (int i = 0; i < 20; i++) {

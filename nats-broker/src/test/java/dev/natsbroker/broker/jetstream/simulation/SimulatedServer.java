@@ -75,6 +75,9 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
     /** Whether its questions and answers are lost; heartbeats and logs are not. */
     boolean losesCalls;
 
+    /** Whether nobody hears from it which groups it serves; its logs work. */
+    boolean losesHeartbeats;
+
     int sentCalls;
 
     /** How far its clock is ahead. */
@@ -272,6 +275,9 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
 
     @Override
     public void broadcast(String topic, byte[] message) {
+        if (losesHeartbeats && topic.equals("heartbeat")) {
+            return;
+        }
         overhear(topic, message);
         world.servers.keySet().stream()
                 .filter(server -> !server.equals(name))
