@@ -12,6 +12,7 @@ import dev.natsbroker.broker.jetstream.journal.RoomReserve;
 import dev.natsbroker.broker.jetstream.journal.SharedLog;
 import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
+import dev.natsbroker.broker.jetstream.store.file.UnwrittenTails;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.LaneIntake;
@@ -173,7 +174,7 @@ public final class JetStream {
             LaneLog local = lane.local();
             SharedLog opened = logs.open(lane.number(), recovery.startPosition(), lane, local);
             local.onLost(() -> setup.control().execute(() -> restart(lane.number())));
-            lane.lane().execute(() -> local.opened(opened, unwrittenMax));
+            lane.lane().execute(() -> local.opened(opened, UnwrittenTails.writtenAtOnce(unwrittenMax)));
             lane.lane().execute(() -> tick(lane));
             lane.lane().execute(() -> watch(lane, new ClockWatch(setup.clock())));
         }

@@ -26,7 +26,7 @@ final class LaneLog implements LogListener {
     private volatile LateLog current = new LateLog();
     private volatile boolean available = true;
     private volatile @Nullable String failure;
-    private UnwrittenTails tails = new UnwrittenTails(Long.MAX_VALUE);
+    private UnwrittenTails tails = UnwrittenTails.writtenAtOnce(Long.MAX_VALUE);
     private ReadCache readCache = new ReadCache();
     private Runnable onLost = () -> {};
 
@@ -98,11 +98,6 @@ final class LaneLog implements LogListener {
     /** Has {@code recovery} called when entries were lost that the streams have applied already. */
     void onLost(Runnable recovery) {
         onLost = recovery;
-    }
-
-    /** @param unwrittenMax how much the streams may hold in memory only, in bytes */
-    void opened(SharedLog log, long unwrittenMax) {
-        opened(log, new UnwrittenTails(unwrittenMax));
     }
 
     /** @param unwritten counts what the streams hold in memory only */

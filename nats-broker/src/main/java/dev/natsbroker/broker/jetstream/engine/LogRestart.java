@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.engine;
 import dev.natsbroker.broker.jetstream.journal.JournalFailedException;
 import dev.natsbroker.broker.jetstream.journal.LogSource;
 import dev.natsbroker.broker.jetstream.journal.SharedLog;
+import dev.natsbroker.broker.jetstream.store.file.UnwrittenTails;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.runtime.ServerLog;
@@ -165,7 +166,7 @@ final class LogRestart {
 
     private CompletableFuture<Void> resume(LaneResources lane, Scope scope, Recovery recovery) {
         CompletableFuture<Void> done = lane.lane().ask(() -> {
-            lane.local().opened(recovery.log, unwrittenMax);
+            lane.local().opened(recovery.log, UnwrittenTails.writtenAtOnce(unwrittenMax));
             return null;
         });
         for (JetStreamRecovery.Recovered each : recovery.streams) {

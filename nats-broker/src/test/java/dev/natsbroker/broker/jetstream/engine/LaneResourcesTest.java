@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.AccountPublishers;
 import dev.natsbroker.broker.jetstream.journal.MemoryLogs;
+import dev.natsbroker.broker.jetstream.store.file.UnwrittenTails;
 import dev.natsbroker.broker.jetstream.stream.LaneFixture;
 import dev.natsbroker.broker.jetstream.stream.core.CommitQueue;
 import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
@@ -45,8 +46,8 @@ class LaneResourcesTest {
         // given
         fixture.run(() -> {
             lane.add(second);
-            first.opened(logs.open(0, START, lane, first), Long.MAX_VALUE);
-            second.opened(logs.open(1, START, lane, second), Long.MAX_VALUE);
+            first.opened(logs.open(0, START, lane, first), UnwrittenTails.writtenAtOnce(Long.MAX_VALUE));
+            second.opened(logs.open(1, START, lane, second), UnwrittenTails.writtenAtOnce(Long.MAX_VALUE));
             logs.hold(0, true);
         });
 

@@ -14,15 +14,15 @@ public final class UnwrittenTails {
     private final ArrayDeque<SegmentWriter> postponed = new ArrayDeque<>();
     private long bytes;
 
-    /** At most about {@code bytesMax} in memory; a full tail is written at once. */
-    public UnwrittenTails(long bytesMax) {
-        this(bytesMax, () -> false);
-    }
-
-    /** The same, but while {@code isLogAwaited} a full tail waits for {@link #writePostponed}, so that the log is on its way first. */
+    /** At most about {@code bytesMax} in memory. While {@code isLogAwaited}, a full tail waits for {@link #writePostponed}: the log goes first. */
     public UnwrittenTails(long bytesMax, BooleanSupplier isLogAwaited) {
         this.bytesMax = bytesMax;
         this.isLogAwaited = isLogAwaited;
+    }
+
+    /** Full tails never wait. */
+    public static UnwrittenTails writtenAtOnce(long bytesMax) {
+        return new UnwrittenTails(bytesMax, () -> false);
     }
 
     boolean isLogAwaited() {
