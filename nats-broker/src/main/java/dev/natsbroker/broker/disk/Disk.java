@@ -1,7 +1,9 @@
 package dev.natsbroker.broker.disk;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * {@link #syncDirectory} (names).
  */
 public interface Disk {
+    /** {@link #read} leaves out what no array can hold. */
+    int READ_BYTES_MAX = Integer.MAX_VALUE - 16;
+
     /** Opens {@code path} for reading and writing, and makes an empty file if there is none. */
     DiskFile open(Path path) throws IOException;
 
@@ -29,6 +34,15 @@ public interface Disk {
 
     /** Opens {@code path} for reading; fails if there is none. */
     DiskFile openExisting(Path path) throws IOException;
+
+    /** All that a file holds; fails if there is none. */
+    default byte[] read(Path path) throws IOException {
+        try (DiskFile file = openExisting(path)) {
+            byte[] bytes = new byte[Math.toIntExact(Math.min(file.size(), READ_BYTES_MAX))];
+            int read = file.read(ByteBuffer.wrap(bytes), 0);
+            return read == bytes.length ? bytes : Arrays.copyOf(bytes, read);
+        }
+    }
 
     /** Whether there is a file or directory. */
     boolean exists(Path path);

@@ -1,12 +1,17 @@
 package dev.natsbroker.broker.disk;
 
+import java.io.EOFException;
 import java.io.File;
+import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -104,6 +109,18 @@ final class SystemDisk implements Disk {
         return new SystemDiskFile(path, FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE));
     }
 
+    /** A start reads some files for each stream, and a channel costs it several times as much as this. */
+    @Override
+    public byte[] read(Path path) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
+            byte[] bytes = new byte[(int) Math.min(file.length(), READ_BYTES_MAX)];
+            file.readFully(bytes);
+            return bytes;
+        } catch (FileNotFoundException | EOFException e) {
+            return Disk.super.read(path); // which tells the causes apart
+        }
+    }
+
     @Override
     public boolean exists(Path path) {
         return Files.exists(path);
@@ -114,14 +131,14 @@ final class SystemDisk implements Disk {
         return Files.isDirectory(path);
     }
 
+    /** Not by {@link File#list}, which is quicker but takes a failure of the device for the end of the list. */
     @Override
     public List<Path> list(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return List.of();
-        }
         List<Path> paths = new ArrayList<>();
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
             entries.forEach(paths::add);
+        } catch (NoSuchFileException | NotDirectoryException e) {
+            return List.of();
         } catch (DirectoryIteratorException e) {
             throw e.getCause();
         }

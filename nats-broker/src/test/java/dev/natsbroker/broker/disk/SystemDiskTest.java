@@ -33,6 +33,26 @@ class SystemDiskTest {
     }
 
     @Test
+    void shouldReadAWholeFileAndTellWhyItCannot(@TempDir Path directory) throws IOException {
+        Path file = Files.write(directory.resolve("a"), new byte[] {1, 2, 3});
+
+        assertThat(disk.read(file)).containsExactly(1, 2, 3);
+        assertThat(disk.read(Files.createFile(directory.resolve("empty")))).isEmpty();
+        assertThatThrownBy(() -> disk.read(directory.resolve("missing"))).isInstanceOf(NoSuchFileException.class);
+        assertThatThrownBy(() -> disk.read(directory))
+                .isInstanceOf(IOException.class)
+                .isNotInstanceOf(NoSuchFileException.class);
+    }
+
+    @Test
+    void shouldListNothingWhereNoDirectoryIs(@TempDir Path directory) throws IOException {
+        Path file = Files.createFile(directory.resolve("a"));
+
+        assertThat(disk.list(file)).isEmpty();
+        assertThat(disk.list(file.resolve("below"))).isEmpty();
+    }
+
+    @Test
     void shouldMoveListAndDelete(@TempDir Path directory) throws IOException {
         Path a = directory.resolve("a");
         Path b = directory.resolve("b");

@@ -6,7 +6,6 @@ import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
-import dev.natsbroker.broker.jetstream.store.file.ConsumerStates;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreContext;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.store.file.Inventory;
@@ -45,11 +44,7 @@ record StoreFolders(FileStoreContext context, Path directory) {
 
     private Opened open(Path path, Inventory inventory) throws IOException {
         try {
-            FileStreamStore store = FileStreamStore.open(context, path, ConsumerStates.USUAL, true);
-            store.stocktaking().begin(inventory);
-            if (store.stocktaking().take().checkpoint() > inventory.checkpoint()) {
-                store.secure(); // a kill has cut that checkpoint short; those that a manifest names are durable
-            }
+            FileStreamStore store = FileStreamStore.open(context, path, inventory);
             return new Opened(store, StreamDefinition.fromBytes(store.meta()));
         } catch (UnreadableStoreException | NoSuchFileException e) {
             throw new DamagedReplicaException(String.valueOf(e.getMessage()));

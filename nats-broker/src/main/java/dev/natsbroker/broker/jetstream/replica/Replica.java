@@ -100,8 +100,7 @@ public final class Replica {
 
     /** Opens the log, see {@link Consensus.Membership}. Called in the background, until it succeeds. */
     public void open(Map<String, String> founding, boolean isFounding, String firstLeader) throws IOException {
-        LogMark checkpoint =
-                Objects.requireNonNullElse(files.manifest(), Manifest.EMPTY).mark();
+        LogMark checkpoint = files.mark();
         Folders.make(context.disk(), files.log());
         founders.addAll(founding.keySet());
         log = context.consensus()

@@ -2,9 +2,10 @@ package dev.natsbroker.broker.jetstream.replica;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.Folders;
+import dev.natsbroker.broker.replication.LogMark;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,8 @@ record ReplicaFiles(Disk disk, Path root) {
 
     private static final String MANIFEST = "manifest";
 
+    private record Marked(LogMark mark) {}
+
     Path log() {
         return root.resolve("log");
     }
@@ -41,15 +44,22 @@ record ReplicaFiles(Disk disk, Path root) {
     }
 
     /** The last checkpoint; null if its manifest is damaged or missing. A new replica gets an empty one. */
-    @Nullable
-    Manifest manifest() throws IOException {
+    private @Nullable Manifest manifest() throws IOException {
         Manifest found = manifestIn(data()).read();
-        if (found != null || !folders().isEmpty()) {
+        if (found != null || disk.list(data()).stream().anyMatch(disk::isDirectory)) {
             return found;
         }
         Folders.make(disk, data());
         write(Manifest.EMPTY);
         return Manifest.EMPTY;
+    }
+
+    /** Where the last checkpoint stands, without the work of decoding the state in its manifest. */
+    LogMark mark() throws IOException {
+        Marked found = new RecordFile<>(disk, data().resolve(MANIFEST), Marked.class).read();
+        return found != null
+                ? found.mark()
+                : Objects.requireNonNullElse(manifest(), Manifest.EMPTY).mark();
     }
 
     void write(Manifest manifest) throws IOException {
@@ -58,10 +68,6 @@ record ReplicaFiles(Disk disk, Path root) {
 
     private RecordFile<Manifest> manifestIn(Path folder) {
         return new RecordFile<>(disk, folder.resolve(MANIFEST), Manifest.class);
-    }
-
-    private List<Path> folders() throws IOException {
-        return disk.list(data()).stream().filter(disk::isDirectory).toList();
     }
 
     /** Goes back to the last checkpoint: the log makes later folders again if they were committed. */
@@ -76,8 +82,8 @@ record ReplicaFiles(Disk disk, Path root) {
         disk.delete(damageMark());
         disk.syncDirectory(data()); // after a kill, a loss of power could still bring back the manifest before this one
         Set<String> named = Set.copyOf(manifest.folders());
-        for (Path folder : folders()) {
-            if (!named.contains(String.valueOf(folder.getFileName()))) {
+        for (Path folder : disk.list(data())) {
+            if (!named.contains(String.valueOf(folder.getFileName())) && disk.isDirectory(folder)) {
                 Folders.remove(disk, folder);
                 disk.syncDirectory(data()); // its name may be used again
             }

@@ -143,8 +143,12 @@ final class Consumers {
 
     /** Notes which of these consumers were not loaded from their own files. */
     void expect(List<Integer> ids) {
-        missing.addAll(ids);
-        byId.values().stream().filter(entry -> !entry.dirty).forEach(entry -> missing.remove(entry.id));
+        for (Integer id : ids) {
+            Entry entry = byId.get(id);
+            if (entry == null || entry.dirty) {
+                missing.add(id);
+            }
+        }
     }
 
     /** Whether any of them is missing; says so once. */
@@ -155,7 +159,11 @@ final class Consumers {
     }
 
     long highestPosition() {
-        return byId.values().stream().mapToLong(entry -> entry.position).max().orElse(0);
+        long highest = 0;
+        for (Entry entry : byId.values()) {
+            highest = Math.max(highest, entry.position);
+        }
+        return highest;
     }
 
     List<RecoveredConsumer> recovered() {

@@ -22,7 +22,7 @@ final class ContentsCollector implements SegmentScan.Visitor {
     /** Gives each subject its number. */
     private final SubjectTable numbers = new SubjectTable(0);
 
-    private final SegmentIndex index = new SegmentIndex(1024, 16);
+    private final SegmentIndex index = new SegmentIndex(64, 4);
     private final SequenceRanges deletes = new SequenceRanges();
     private final List<Damage> damage = new ArrayList<>();
     private long last;

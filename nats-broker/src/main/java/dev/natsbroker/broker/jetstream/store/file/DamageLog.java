@@ -124,9 +124,6 @@ final class DamageLog {
 
     /** Reads what earlier lives have found. */
     void load(Disk disk, Path path) throws IOException {
-        if (!disk.exists(path)) {
-            return;
-        }
         try {
             FileFrame frame = FileFrame.read(disk, path, FileFrame.LOST);
             ByteBuffer body = frame.body();

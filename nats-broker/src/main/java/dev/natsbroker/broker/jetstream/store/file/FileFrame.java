@@ -86,7 +86,7 @@ record FileFrame(byte kind, long asset, byte[] bytes) {
      * @throws UnreadableStoreException if it is intact, but of a version that this code does not know
      */
     static FileFrame read(Disk disk, Path path, byte kind) throws IOException {
-        byte[] bytes = readAll(disk, path);
+        byte[] bytes = disk.read(path);
         if (bytes.length < BODY + TRAILER || Bytes.getInt(bytes, 0) != MAGIC) {
             throw new DamagedFileException(path + " is no file of this store, or its start is damaged");
         }
@@ -101,17 +101,6 @@ record FileFrame(byte kind, long asset, byte[] bytes) {
             throw new DamagedFileException(path + " is another kind of file, or has another length than it says");
         }
         return new FileFrame(kind, Bytes.getLong(bytes, ASSET_AT), bytes);
-    }
-
-    private static byte[] readAll(Disk disk, Path path) throws IOException {
-        try (DiskFile file = disk.openExisting(path)) {
-            byte[] bytes = new byte[Math.toIntExact(Math.min(file.size(), Integer.MAX_VALUE - 16))];
-            int read = file.read(ByteBuffer.wrap(bytes), 0);
-            if (read < bytes.length) {
-                throw new DamagedFileException(path + " is shorter than its directory says");
-            }
-            return bytes;
-        }
     }
 
     /** Writes and forces {@code bytes} as a temporary file beside {@code path}; {@link #publish} makes it the file. */

@@ -94,33 +94,29 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
     public static FileStreamStore open(
             FileStoreContext context, Path directory, ConsumerStates states, boolean journalIsWhole)
             throws IOException {
-        StreamFiles files = new StreamFiles(directory);
-        StreamDescription description = StreamDescription.read(context.disk(), files);
-        files.makeDirectories(context.disk());
-        context.disk()
-                .syncDirectory(directory); // what the checkpoint does not name is removed: it must stay that checkpoint
-        FileStreamStore store = new FileStreamStore(context, files, description, states);
-        store.load(new SegmentRest(store.core, !journalIsWhole));
+        return open(context, directory, states, journalIsWhole, StoreLoading.NO_CHECKPOINT);
+    }
+
+    /** The same for a stream whose log is whole, and whose last checkpoint has left {@code expected}; see {@link Stocktaking#begin}. */
+    public static FileStreamStore open(FileStoreContext context, Path directory, Inventory expected)
+            throws IOException {
+        FileStreamStore store = open(context, directory, ConsumerStates.USUAL, true, expected.checkpoint());
+        store.stocktaking().begin(expected);
+        if (store.core.checkpointNumber > expected.checkpoint()) {
+            store.secure(); // a kill has cut that checkpoint short
+        }
         return store;
     }
 
-    private void load(SegmentRest rest) throws IOException {
-        String trouble = description.trouble();
-        if (trouble != null) {
-            core.damage.mended(trouble);
-        }
-        core.damage.load(core.context.disk(), core.files.lost());
-        FoundFiles found = FoundFiles.list(core.context.disk(), core.files);
-        CheckpointFile checkpoint = new StoreRecovery(core, rest).load(found);
-        replay.rest(rest);
-        remembered.load(found, checkpoint != null);
-        if (checkpoint != null) {
-            replay.checkpointPosition = checkpoint.position();
-            core.position = checkpoint.position();
-            consumers.nextId(checkpoint.nextConsumer());
-        }
-        consumers.load(found);
-        core.dirty |= checkpoint == null || description.isDirty() || !core.damage.isEmpty();
+    private static FileStreamStore open(
+            FileStoreContext context, Path directory, ConsumerStates states, boolean journalIsWhole, long durable)
+            throws IOException {
+        StreamFiles files = new StreamFiles(directory);
+        FileStreamStore store =
+                new FileStreamStore(context, files, StreamDescription.read(context.disk(), files), states);
+        new StoreLoading(store.core, store.description, store.remembered, store.consumers, store.replay)
+                .load(journalIsWhole, durable);
+        return store;
     }
 
     // --- state and messages

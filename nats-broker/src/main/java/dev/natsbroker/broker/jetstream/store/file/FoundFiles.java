@@ -13,7 +13,17 @@ import java.util.List;
  * @param consumers in that of its consumers
  */
 record FoundFiles(List<Path> own, List<Path> messages, List<Path> consumers) {
+    /** Also makes the directories that are missing: copies of a store often lack the empty ones. */
     static FoundFiles list(Disk disk, StreamFiles files) throws IOException {
-        return new FoundFiles(disk.list(files.directory()), disk.list(files.messages()), disk.list(files.consumers()));
+        List<Path> own = disk.list(files.directory());
+        return new FoundFiles(own, listOrMake(disk, files.messages()), listOrMake(disk, files.consumers()));
+    }
+
+    private static List<Path> listOrMake(Disk disk, Path directory) throws IOException {
+        List<Path> found = disk.list(directory);
+        if (found.isEmpty() && !disk.isDirectory(directory)) {
+            disk.createDirectories(directory);
+        }
+        return found;
     }
 }

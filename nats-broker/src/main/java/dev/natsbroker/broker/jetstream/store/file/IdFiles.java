@@ -68,10 +68,10 @@ final class IdFiles {
     }
 
     List<String> fileNames() {
-        return parts.entrySet().stream()
-                .map(part ->
-                        String.valueOf(files.ids(part.getKey(), part.getValue()).getFileName()))
-                .toList();
+        List<String> names = new ArrayList<>();
+        parts.forEach((part, checkpoint) ->
+                names.add(String.valueOf(files.ids(part, checkpoint).getFileName())));
+        return names;
     }
 
     /** Whether all ids are here that are remembered; else the messages tell more. */
@@ -88,15 +88,17 @@ final class IdFiles {
      */
     long load(Disk disk, List<Path> present, long number) throws IOException {
         List<PartName> found = new ArrayList<>();
+        long highest = 0;
         for (Path path : present) {
             PartName name = StreamFiles.idsName(path);
             if (name != null) {
                 found.add(name);
+                highest = Math.max(highest, name.checkpoint());
+                if (name.checkpoint() <= number) {
+                    parts.merge(name.part(), name.checkpoint(), Math::max);
+                }
             }
         }
-        found.stream()
-                .filter(name -> name.checkpoint() <= number)
-                .forEach(name -> parts.merge(name.part(), name.checkpoint(), Math::max));
         boolean removed = false;
         for (PartName name : found) {
             if (!Long.valueOf(name.checkpoint()).equals(parts.get(name.part()))) {
@@ -112,7 +114,7 @@ final class IdFiles {
             load(disk, files.ids(part.getKey(), part.getValue()));
         }
         written = complete ? table.nextNumber() : 0;
-        return found.stream().mapToLong(PartName::checkpoint).max().orElse(0);
+        return highest;
     }
 
     private void load(Disk disk, Path path) throws IOException {

@@ -2,12 +2,12 @@ package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
-import dev.natsbroker.broker.jetstream.store.file.StreamFiles.SegmentName;
+import dev.natsbroker.broker.jetstream.store.file.CheckpointFile.SegmentEntry;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
 
 /** Removes the files of a stream that do not count any more when it is opened. Used by one thread, once. */
 final class Leftovers {
@@ -41,14 +41,18 @@ final class Leftovers {
 
     /** Removes segments and indexes that the checkpoint does not name: replaced ones, and new ones that the journal holds as well. */
     void removeUnnamed(CheckpointFile checkpoint) throws IOException {
-        Map<Long, Integer> named = new TreeMap<>();
-        checkpoint.segments().forEach(segment -> named.put(segment.first(), segment.generation()));
+        Set<Path> named = new HashSet<>();
+        for (SegmentEntry segment : checkpoint.segments()) {
+            named.add(core.files.segment(segment.first(), segment.generation()));
+            named.add(core.files.index(segment.first(), segment.generation()));
+        }
         for (Path path : found.messages()) {
-            SegmentName segment = StreamFiles.segmentName(path);
-            SegmentName index = StreamFiles.indexName(path);
-            if (index != null && !Integer.valueOf(index.generation()).equals(named.get(index.first()))) {
+            if (named.contains(path)) {
+                continue;
+            }
+            if (StreamFiles.indexName(path) != null) {
                 disk.delete(path);
-            } else if (segment != null && !Integer.valueOf(segment.generation()).equals(named.get(segment.first()))) {
+            } else if (StreamFiles.segmentName(path) != null) {
                 removeIfOurs(path);
             }
         }

@@ -32,7 +32,7 @@ final class Remembered {
             core.checkpointNumber = Math.max(core.checkpointNumber, highest); // the next one has to be newer
         }
         Path path = core.files.note();
-        if (disk.exists(path)) {
+        if (found.own().contains(path)) {
             try {
                 FileFrame frame = FileFrame.read(disk, path, FileFrame.NOTE);
                 note = Arrays.copyOfRange(frame.bytes(), FileFrame.BODY, frame.end());

@@ -47,10 +47,15 @@ final class SegmentScan {
     /** Reads the first {@code lengthMax} bytes of a file, or all if there are fewer. */
     static SegmentScan read(Disk disk, Path path, long lengthMax) throws IOException {
         try (DiskFile file = disk.openExisting(path)) {
-            int wanted = Math.toIntExact(Math.min(file.size(), Math.min(lengthMax, Integer.MAX_VALUE - 16)));
-            byte[] bytes = new byte[wanted];
-            return new SegmentScan(bytes, file.read(ByteBuffer.wrap(bytes), 0), wanted < lengthMax);
+            return read(file, lengthMax);
         }
+    }
+
+    /** The same for a file that is open. */
+    static SegmentScan read(DiskFile file, long lengthMax) throws IOException {
+        int wanted = Math.toIntExact(Math.min(file.size(), Math.min(lengthMax, Disk.READ_BYTES_MAX)));
+        byte[] bytes = new byte[wanted];
+        return new SegmentScan(bytes, file.read(ByteBuffer.wrap(bytes), 0), wanted < lengthMax);
     }
 
     /** Reads records that are in memory. */

@@ -22,7 +22,7 @@ public final class Stocktaking {
     }
 
     /** Checks a store that was just opened. It may stand at a later checkpoint: then {@link #finish} has to follow its replay. */
-    public void begin(Inventory expected) {
+    void begin(Inventory expected) {
         Inventory found = take();
         boolean lacksIds = !Set.copyOf(found.idFiles()).containsAll(expected.idFiles());
         if (found.checkpoint() < expected.checkpoint()

@@ -45,10 +45,8 @@ final class StoreRecovery {
         this.loader = new TableLoader(core.table);
     }
 
-    /** Loads everything; returns the checkpoint that it stands at, or null if there was none to be trusted. */
-    @Nullable
-    CheckpointFile load(FoundFiles found) throws IOException {
-        CheckpointFile checkpoint = readCheckpoint();
+    /** Loads the segments that {@code checkpoint} names, or all if there is none. */
+    void load(@Nullable CheckpointFile checkpoint, FoundFiles found) throws IOException {
         Leftovers leftovers = new Leftovers(core, rest, found);
         leftovers.removeUnfinished();
         List<SegmentEntry> entries = checkpoint != null ? checkpoint.segments() : entriesOfFiles();
@@ -64,10 +62,11 @@ final class StoreRecovery {
             load(entries.get(i), i);
         }
         finish();
-        return checkpoint;
     }
 
-    private @Nullable CheckpointFile readCheckpoint() throws IOException {
+    /** The last checkpoint, or null if there is none to be trusted. */
+    @Nullable
+    CheckpointFile readCheckpoint() throws IOException {
         try {
             return CheckpointFile.read(disk, core.files.checkpoint(), core.asset);
         } catch (DamagedFileException | NoSuchFileException e) {
@@ -106,8 +105,8 @@ final class StoreRecovery {
         Segment segment = expected.get(number);
         boolean newest = number == expected.size() - 1;
         SegmentContents contents;
-        try {
-            contents = contentsOf(segment, entry, newest);
+        try (DiskFile file = disk.openExisting(core.segments.path(segment))) {
+            contents = contentsOf(segment, file, entry, newest);
         } catch (NoSuchFileException | DamagedFileException e) {
             FileFrame.putAside(disk, core.segments.path(segment));
             lose(segment, entry, newest, String.valueOf(e.getMessage()));
@@ -121,7 +120,7 @@ final class StoreRecovery {
         contents.deletes().forEach(this::markDeleted);
         if (segment.indexed && contents.lacksNames(segment.deleted)) { // the index is younger than the checkpoint
             segment.indexed = false;
-            contents = scan(segment, entry, core.segments.path(segment));
+            contents = scan(segment, entry, SegmentScan.read(disk, core.segments.path(segment), segment.written));
         }
         losses.note(segment);
         losses.leaveOutKnown(segment, contents);
@@ -152,20 +151,18 @@ final class StoreRecovery {
         return DeletionsCopy.read(disk, core.files.deletions());
     }
 
-    private SegmentContents contentsOf(Segment segment, SegmentEntry entry, boolean newest) throws IOException {
+    private SegmentContents contentsOf(Segment segment, DiskFile file, SegmentEntry entry, boolean newest)
+            throws IOException {
         Path path = core.segments.path(segment);
-        boolean whole;
-        SegmentHeader header;
-        try (DiskFile file = disk.openExisting(path)) {
-            header = SegmentHeader.read(file, path);
-            if (header != null && header.asset() != core.asset) {
-                throw new DamagedFileException(path + " belongs to stream number " + header.asset());
-            }
-            whole = header != null && (!complete || file.size() >= segment.written);
-            if (complete && newest && !segment.sealed && file.size() > segment.written) {
-                rest.keepEnd(file, segment.written, entry.last() + 1);
-                file.truncate(segment.written);
-            }
+        SegmentHeader header = SegmentHeader.read(file, path);
+        if (header != null && header.asset() != core.asset) {
+            throw new DamagedFileException(path + " belongs to stream number " + header.asset());
+        }
+        long size = file.size();
+        boolean whole = header != null && (!complete || size >= segment.written);
+        if (complete && newest && !segment.sealed && size > segment.written) {
+            rest.keepEnd(file, segment.written, entry.last() + 1);
+            file.truncate(segment.written);
         }
         segment.compactedAt =
                 header == null ? 0 : header.compactedAt(); // at worst, lists of deletions are kept for longer
@@ -175,9 +172,9 @@ final class StoreRecovery {
         }
         losses.expect(indexed);
         segment.indexed = false;
-        SegmentContents found = scan(segment, entry, path);
+        SegmentContents found = scan(segment, entry, SegmentScan.read(file, segment.written));
         if (header == null) {
-            mendHeader(segment, path, found);
+            mendHeader(segment, file, found);
         }
         if (indexed != null) { // a list of deletions may be damaged, too
             indexed.deletes().forEach(found.deletes()::add);
@@ -188,16 +185,15 @@ final class StoreRecovery {
     }
 
     /** All that a header says is known from elsewhere; only a file without any record may be something else. */
-    private void mendHeader(Segment segment, Path path, SegmentContents found) throws IOException {
+    private void mendHeader(Segment segment, DiskFile file, SegmentContents found) throws IOException {
+        Path path = core.segments.path(segment);
         if (found.entries() == 0 && found.deletes().isEmpty()) {
             throw new DamagedFileException("The start of " + path + " is damaged, and no record can be read");
         }
         byte[] header = new byte[SegmentHeader.SIZE];
         new SegmentHeader(core.asset, segment.first, segment.generation, 0).put(header, 0);
-        try (DiskFile file = disk.openExisting(path)) {
-            file.write(ByteBuffer.wrap(header), 0);
-            file.force();
-        }
+        file.write(ByteBuffer.wrap(header), 0);
+        file.force();
         core.damage.mended("The header of " + path + " was damaged and is rewritten");
     }
 
@@ -212,9 +208,8 @@ final class StoreRecovery {
         }
     }
 
-    private SegmentContents scan(Segment segment, SegmentEntry entry, Path path) throws IOException {
+    private SegmentContents scan(Segment segment, SegmentEntry entry, SegmentScan scan) {
         ContentsCollector collector = new ContentsCollector(segment.first);
-        SegmentScan scan = SegmentScan.read(disk, path, segment.written);
         int end = scan.forEach(collector, complete);
         if (complete && scan.length() < segment.written) {
             collector.damaged(scan.length(), segment.written - scan.length(), -1);

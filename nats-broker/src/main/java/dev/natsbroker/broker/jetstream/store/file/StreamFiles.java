@@ -3,7 +3,6 @@ package dev.natsbroker.broker.jetstream.store.file;
 import dev.natsbroker.broker.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -124,6 +123,9 @@ record StreamFiles(Path directory) {
     }
 
     static @Nullable PartName idsName(Path path) {
+        if (!path.toString().endsWith(".ids")) {
+            return null;
+        }
         Matcher matcher = IDS.matcher(String.valueOf(path.getFileName()));
         return matcher.matches()
                 ? new PartName(Long.parseLong(matcher.group(1)), Long.parseLong(matcher.group(2)))
@@ -164,15 +166,6 @@ record StreamFiles(Path directory) {
 
     static boolean isTrash(Path path) {
         return String.valueOf(path.getFileName()).startsWith(TRASH);
-    }
-
-    /** Makes the directories that are missing: copies of a store often lack the empty ones. */
-    void makeDirectories(Disk disk) throws IOException {
-        for (Path path : List.of(messages(), consumers())) {
-            if (!disk.isDirectory(path)) {
-                disk.createDirectories(path);
-            }
-        }
     }
 
     /** Makes the names of all files survive a loss of power. */
