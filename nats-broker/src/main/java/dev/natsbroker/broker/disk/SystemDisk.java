@@ -10,8 +10,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.NotDirectoryException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -109,7 +107,7 @@ final class SystemDisk implements Disk {
         return new SystemDiskFile(path, FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE));
     }
 
-    /** A start reads some files for each stream, and a channel costs it several times as much as this. */
+    /** Without a channel, which takes more work to set up: a start reads some small files for each stream. */
     @Override
     public byte[] read(Path path) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
@@ -134,11 +132,12 @@ final class SystemDisk implements Disk {
     /** Not by {@link File#list}, which is quicker but takes a failure of the device for the end of the list. */
     @Override
     public List<Path> list(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of(); // opening a named pipe would wait for ever
+        }
         List<Path> paths = new ArrayList<>();
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
             entries.forEach(paths::add);
-        } catch (NoSuchFileException | NotDirectoryException e) {
-            return List.of();
         } catch (DirectoryIteratorException e) {
             throw e.getCause();
         }
