@@ -4,7 +4,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;
@@ -15,17 +14,11 @@ import org.apache.ratis.server.RaftConfiguration;
 final class Leadership {
     private static final int QUORUM_TICKS = 15;
 
-    /** For so long a commit may wait for entries that take the news along, and gathered blocks for a commit. */
-    private static final long TELL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-
-    /** A busy log waits for so many usual answers: one that is only a little late must not end the gathering. */
-    private static final int BUSY_TELL_ANSWERS = 5;
-
     private final Engine engine;
     private final Events events;
     private final List<Feed> feeds = new CopyOnWriteArrayList<>();
     private final AtomicBoolean willTell = new AtomicBoolean();
-    private volatile long tellNanos = TELL_NANOS;
+    private final TellPace tellPace = new TellPace();
     private long calls;
 
     Leadership(Engine engine) {
@@ -121,7 +114,7 @@ final class Leadership {
     void tellSoon() {
         if (willTell.compareAndSet(false, true)) {
             long committed = events.committed();
-            engine.schedule(() -> tell(committed), tellNanos);
+            engine.schedule(() -> tell(committed), tellPace.nanos());
         }
     }
 
@@ -139,21 +132,24 @@ final class Leadership {
             everywhere = Math.min(everywhere, feed.matched());
         }
         engine.store.release(everywhere);
-        tellNanos = hasAdvanced ? busyTellNanos() : TELL_NANOS;
-
+        if (hasAdvanced) {
+            tellPace.busy(quickestAnswerNanos());
+        } else {
+            tellPace.quiet();
+        }
         if (events.committed() > committed && !feeds.isEmpty()) {
             tellSoon();
         }
         engine.succession.advance();
     }
 
-    private long busyTellNanos() {
+    private long quickestAnswerNanos() {
         long now = System.nanoTime();
-        long quickest = FeedPace.GATHER_NANOS / BUSY_TELL_ANSWERS;
+        long quickest = Long.MAX_VALUE;
         for (Feed feed : feeds) {
             quickest = Math.min(quickest, feed.answerNanos(now));
         }
-        return Math.max(TELL_NANOS, BUSY_TELL_ANSWERS * quickest);
+        return quickest;
     }
 
     void tick() {
