@@ -2,8 +2,15 @@ package dev.natsbroker.broker.jetstream.replica;
 
 import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.replication.ForgottenException;
+import dev.natsbroker.broker.replication.GroupStatus;
+import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.ReplicatedLog;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -15,6 +22,7 @@ final class Repair {
     private final String group;
     private final ReplicaFiles files;
     private final ReplicaState state;
+    private final Set<String> founders = new TreeSet<>();
     private boolean isCancelled;
 
     Repair(ReplicaContext context, Executor lane, String group, ReplicaFiles files, ReplicaState state) {
@@ -25,17 +33,45 @@ final class Repair {
         this.state = state;
     }
 
+    /** The least index of a checkpoint that {@code log} continues: an older one is no use to its replica. */
+    static CompletableFuture<Long> startOf(ReplicatedLog log) {
+        return log.read(LogMark.START, 1)
+                .handle((piece, failure) ->
+                        failure != null && Attempts.causeOf(failure) instanceof ForgottenException forgotten
+                                ? forgotten.index()
+                                : LogMark.START.index());
+    }
+
+    /** Names the servers to ask while no voters are known. Called before the log is opened. */
+    void knowFounders(Set<String> servers) {
+        founders.addAll(servers);
+    }
+
     /** Ends what is being copied soon, for good. */
     void cancel() {
         isCancelled = true;
     }
 
     /**
-     * Asks the servers in turn for a checkpoint at or after {@code index}.
+     * Asks the other servers of the group in turn for a checkpoint at or after {@code index}.
      *
      * @return the checkpoint that lies in the incoming folder, or nothing if all others are damaged; fails if none can be had now
      */
-    CompletableFuture<Optional<Manifest>> fetch(List<String> servers, long index) {
+    CompletableFuture<Optional<Manifest>> fetch(GroupStatus known, long index) {
+        return fetch(others(known), index);
+    }
+
+    /** The leader first: it is sure to have the log that follows its checkpoint. */
+    private List<String> others(GroupStatus known) {
+        Set<String> servers = new LinkedHashSet<>();
+        // A newcomer knows no voters yet, and all founders may have been replaced.
+        Optional.ofNullable(known.leader()).ifPresent(servers::add);
+        servers.addAll(known.voters().isEmpty() ? founders : new TreeSet<>(known.voters()));
+        servers.remove(context.self());
+        return List.copyOf(servers);
+    }
+
+    private CompletableFuture<Optional<Manifest>> fetch(List<String> servers, long index) {
         if (servers.isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }

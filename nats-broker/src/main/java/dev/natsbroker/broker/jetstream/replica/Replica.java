@@ -11,13 +11,9 @@ import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -58,12 +54,11 @@ public final class Replica {
     private final Checkpoints checkpoints;
     private final CopySource copies;
     private final Repair repair;
-    private final Set<String> founders = new TreeSet<>();
+    private final Trouble trouble;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     private volatile @Nullable ReplicatedLog log;
     private volatile LogMark applied = LogMark.START;
-    private volatile @Nullable String trouble;
     private volatile Condition condition = Condition.UNLOADED;
     private long committed = -1;
     /** Up to this index there is nothing more to read. */
@@ -82,8 +77,6 @@ public final class Replica {
     private boolean isBusy;
     private boolean isClosing;
     private long retryAt;
-    /** The trouble is over when the state has reached this index again. */
-    private long troubleAt;
 
     /** A replica in {@code directory} that does nothing before {@link #open}. */
     public Replica(ReplicaContext context, Executor lane, String group, Path directory, ReplicaState state) {
@@ -95,6 +88,7 @@ public final class Replica {
         this.checkpoints = new Checkpoints(context, lane, files);
         this.copies = new CopySource(context, lane, files, checkpoints);
         this.repair = new Repair(context, lane, group, files, state);
+        this.trouble = new Trouble(context.log(), group);
         this.retryAt = context.pace().nanoTime();
     }
 
@@ -102,7 +96,7 @@ public final class Replica {
     public void open(Map<String, String> founding, boolean isFounding, String firstLeader) throws IOException {
         LogMark checkpoint = files.mark();
         Folders.make(context.disk(), files.log());
-        founders.addAll(founding.keySet());
+        repair.knowFounders(founding.keySet());
         log = context.consensus()
                 .open(
                         new Consensus.Membership(group, files.log(), founding, isFounding, firstLeader, checkpoint),
@@ -125,12 +119,13 @@ public final class Replica {
     public ReplicaStatus status() {
         ReplicatedLog open = log;
         GroupStatus known = open == null ? GroupStatus.UNKNOWN : open.status();
+        String problem = trouble.problem();
         return new ReplicaStatus(
                 group,
                 known,
                 applied.index(),
                 condition == Condition.SOUND && wantedCopy == NO_COPY,
-                trouble == null ? known.trouble() : trouble);
+                problem == null ? known.trouble() : problem);
     }
 
     /** Has a checkpoint written soon. */
@@ -176,10 +171,7 @@ public final class Replica {
         if (term != null) {
             return;
         }
-        if (trouble != null && Math.max(applied.index(), exhausted) >= troubleAt) {
-            context.log().info("JetStream: this server's replica of group " + group + " works again");
-            trouble = null;
-        }
+        trouble.reached(Math.max(applied.index(), exhausted));
         if (committed > Math.max(applied.index(), exhausted)) {
             run(this::follow);
         } else if (elected != null && applied.index() >= elected.index()) {
@@ -274,8 +266,8 @@ public final class Replica {
     private CompletableFuture<Void> copy() {
         CompletableFuture<Void> marked =
                 isDamaged ? context.write(lane, files::markDamaged) : CompletableFuture.completedFuture(null);
-        return marked.thenCompose(done -> logStart())
-                .thenComposeAsync(start -> repair.fetch(others(), Math.max(start, wantedCopy)), lane)
+        return marked.thenCompose(done -> Repair.startOf(log()))
+                .thenComposeAsync(start -> repair.fetch(log().status(), Math.max(start, wantedCopy)), lane)
                 .thenCompose(copied -> copied.map(this::install).orElseGet(this::continueDamaged))
                 .exceptionally(failure -> {
                     report("waits for a copy from another server ("
@@ -283,26 +275,6 @@ public final class Replica {
                     retryAt = context.pace().nanoTime() + TICK.toNanos();
                     return null;
                 });
-    }
-
-    /** An older checkpoint would replace the files by others that the log cannot continue. */
-    private CompletableFuture<Long> logStart() {
-        return log().read(LogMark.START, 1)
-                .handle((piece, failure) ->
-                        failure != null && Attempts.causeOf(failure) instanceof ForgottenException forgotten
-                                ? forgotten.index()
-                                : LogMark.START.index());
-    }
-
-    /** The leader first: it is sure to have the log that follows its checkpoint. */
-    private List<String> others() {
-        GroupStatus known = log().status();
-        Set<String> servers = new LinkedHashSet<>();
-        // A newcomer knows no voters yet, and all founders may have been replaced.
-        Optional.ofNullable(known.leader()).ifPresent(servers::add);
-        servers.addAll(known.voters().isEmpty() ? founders : new TreeSet<>(known.voters()));
-        servers.remove(context.self());
-        return List.copyOf(servers);
     }
 
     private CompletableFuture<Void> install(Manifest manifest) {
@@ -360,11 +332,7 @@ public final class Replica {
     }
 
     private void report(String problem) {
-        if (!problem.equals(trouble) && !isClosing) {
-            context.log().warn("JetStream: this server's replica of group " + group + ' ' + problem);
-        }
-        trouble = problem;
-        troubleAt = committed;
+        trouble.report(problem, committed);
     }
 
     private void wantCopy(long index) {
@@ -400,6 +368,7 @@ public final class Replica {
         }
         lane.execute(() -> {
             isClosing = true;
+            trouble.silence();
             repair.cancel();
             copies.withdraw();
             List.of(CopyCalls.OFFER, CopyCalls.PIECE, CopyCalls.DAMAGE)
