@@ -13,24 +13,20 @@ import dev.natsbroker.broker.jetstream.journal.SharedLog;
 import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.store.file.UnwrittenTails;
-import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.LaneIntake;
 import dev.natsbroker.broker.runtime.BrokerClock;
-import dev.natsbroker.broker.runtime.ClockWatch;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -71,9 +67,6 @@ public final class JetStream {
             Disk disk,
             StorageParts storage) {}
 
-    private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     /** The reserve is to hold what streams have not written, in whole pages, and what a checkpoint writes beside it. */
     private static final int RESERVE_PARTS = 4;
 
@@ -85,6 +78,7 @@ public final class JetStream {
     private final StoreRoot root;
     private final List<LaneResources> lanes;
     private final LaneStores stores;
+    private final LaneUpkeep upkeep;
     private final Map<String, JetStreamAccount> accounts = new ConcurrentHashMap<>();
     private final UnusedStreams unused = new UnusedStreams();
     private final RoomReserve reserve;
@@ -114,6 +108,7 @@ public final class JetStream {
                 setup.limits(),
                 heap);
         stores.limitBatches(options.limits().batch());
+        this.upkeep = new LaneUpkeep(stores, setup.clock(), setup.log());
         JournalOptions journal = setup.storage().journal().forDiskOf(usableBytes());
         this.reserve = new RoomReserve(setup.disk(), root.reserve(), journal.reserveBytes());
         this.unwrittenMax = journal.reserveBytes() / RESERVE_PARTS / lanes.size();
@@ -175,8 +170,7 @@ public final class JetStream {
             SharedLog opened = logs.open(lane.number(), recovery.startPosition(), lane, local);
             local.onLost(() -> setup.control().execute(() -> restart(lane.number())));
             lane.lane().execute(() -> local.opened(opened, UnwrittenTails.writtenAtOnce(unwrittenMax)));
-            lane.lane().execute(() -> tick(lane));
-            lane.lane().execute(() -> watch(lane, new ClockWatch(setup.clock())));
+            upkeep.start(lane);
         }
         reserve.restore(); // before a lane opens it
     }
@@ -210,24 +204,6 @@ public final class JetStream {
             return root.usableBytes();
         } catch (IOException e) {
             return Long.MAX_VALUE; // not every file system reports it
-        }
-    }
-
-    /** Has stores release memory that nobody uses, again and again. Called on the lane. */
-    private void tick(LaneResources lane) {
-        lane.lane().timers().after(TICK_NANOS, () -> tick(lane));
-        stores.placed().forEach((stream, storage) -> {
-            if (storage.lane() == lane) {
-                storage.tick(stream.host().account(), setup.log());
-            }
-        });
-    }
-
-    /** Notifies the streams when the wall clock was set. Called on the lane. */
-    private void watch(LaneResources lane, ClockWatch clock) {
-        lane.lane().timers().after(WATCH_NANOS, () -> watch(lane, clock));
-        if (clock.movedNanos() != 0) {
-            stores.placedOn(lane).forEach(stream -> lane.lane().runSafely(stream::clockSet));
         }
     }
 
@@ -381,25 +357,7 @@ public final class JetStream {
     }
 
     private CompletableFuture<Void> closeAll() {
-        List<CompletableFuture<?>> closing = new ArrayList<>();
-        for (LaneResources lane : lanes) {
-            CompletableFuture<Void> closed = new CompletableFuture<>();
-            closing.add(closed);
-            lane.lane().execute(() -> close(lane, closed));
-        }
-        return CompletableFuture.allOf(closing.toArray(CompletableFuture[]::new));
-    }
-
-    private void close(LaneResources lane, CompletableFuture<Void> closed) {
-        List<Stream> streams = stores.placedOn(lane);
-        streams.sort(Comparator.comparing(
-                stream -> stream.host().account() + ' ' + stream.config().name()));
-        streams.forEach(stream -> lane.lane().runSafely(() -> stream.stop(false)));
-        lane.lane().endBatch();
-        lane.local().close(() -> {
-            streams.forEach(stream -> lane.lane().runSafely(stream.store()::close));
-            closed.complete(null);
-        });
+        return CompletableFuture.allOf(lanes.stream().map(upkeep::close).toArray(CompletableFuture[]::new));
     }
 
     /** Ends the threads. */
