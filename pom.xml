@@ -50,6 +50,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed so that two builds of the same commit give the same bytes. -->
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- Seconds after which the JVM of a module's tests is ended. A long simulation lifts the limit with 0. -->
+    <surefire.timeout>1500</surefire.timeout>
 
     <!-- Libraries. What the Spring Boot BOM manages is not repeated here. -->
     <spring-boot.version>4.1.3</spring-boot.version>
@@ -403,7 +405,6 @@
                 junit.jupiter.execution.timeout.threaddump.enabled = true
               </configurationParameters>
             </properties>
-            <forkedProcessTimeoutInSeconds>1500</forkedProcessTimeoutInSeconds>
           </configuration>
         </plugin>
         <plugin>
