@@ -28,6 +28,10 @@ public final class RouteService implements AutoCloseable {
     private static final String NAME_CHARACTERS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
     private static final int NAME_LENGTH = 22;
     private static final Duration PING_INTERVAL_MAX = Duration.ofSeconds(30);
+    private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Where no login is asked for, the limit only frees the socket of a stranger. It must not end the route of a server that is busy starting. */
+    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(10);
 
     private final PeerPort port;
     private final PeerInfo self;
@@ -122,7 +126,8 @@ public final class RouteService implements AutoCloseable {
         TimingOptions timing = options.timing();
         Duration ping = Objects.requireNonNullElse(cluster.pingInterval(), timing.pingInterval());
         Duration deadline = Objects.requireNonNullElse(cluster.writeDeadline(), timing.writeDeadline());
-        Duration handshake = Objects.requireNonNullElse(cluster.timeout(), Duration.ofSeconds(2));
+        Duration handshake = Objects.requireNonNullElse(
+                cluster.timeout(), cluster.login() == null ? SILENCE_TIMEOUT : LOGIN_TIMEOUT);
         return new PeerLimits(
                 new LinkLimits(options.limits().maxPendingBytes(), deadline.toNanos(), true, true),
                 (ping.compareTo(PING_INTERVAL_MAX) > 0 ? PING_INTERVAL_MAX : ping).toNanos(),
