@@ -9,6 +9,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -155,11 +156,16 @@ public final class EventLoops implements Network {
         return contexts;
     }
 
-    /** Stops the loops and waits for their threads. */
+    /** Lets the loops finish the tasks that they have, stops them, and waits for their threads. */
     @Override
     public void close() {
         sockets.closeAll();
-        contexts.forEach(context -> context.execute(context.timers()::close));
+        // A loop that stops closes its sockets before it runs its tasks, among which are the last words to clients and
+        // servers.
+        List<Future<?>> lastTasks = contexts.stream()
+                .<Future<?>>map(context -> context.eventLoop().submit(context.timers()::close))
+                .toList();
+        lastTasks.forEach(task -> task.awaitUninterruptibly(CLOSE_TIMEOUT.toMillis()));
         resources.disposeLater(Duration.ZERO, CLOSE_TIMEOUT).block(CLOSE_TIMEOUT.plusSeconds(1));
         contexts.forEach(LoopContext::discard);
         readBuffers.values().forEach(LoopReadBuffer::release);

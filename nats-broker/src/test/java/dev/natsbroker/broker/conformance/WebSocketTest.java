@@ -19,8 +19,10 @@ import tools.jackson.databind.JsonNode;
 
 /** NATS in the frames of a WebSocket. */
 class WebSocketTest {
+    private static final String CONF = "websocket { listen: \"127.0.0.1:-1\", no_tls: true }";
+
     @AutoClose
-    private static final TestServer server = TestServer.start("websocket { listen: \"127.0.0.1:-1\", no_tls: true }");
+    private static final TestServer server = TestServer.start(CONF);
 
     private static int port() {
         return server.webSocketPort();
@@ -48,6 +50,18 @@ class WebSocketTest {
             assertThat(client.answer())
                     .anySatisfy(line -> assertThat(line)
                             .isEqualToIgnoringCase("Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo="));
+        }
+    }
+
+    @Test
+    void shouldSayThatTheServerGoesAway() {
+        TestServer leaving = TestServer.start(CONF);
+        try (WebSocketClient client = WebSocketClient.connect(leaving.webSocketPort())) {
+            try (leaving) {
+                client.expectSilenceUntilPong();
+            }
+
+            client.expectClosed(1001, "Server Shutdown");
         }
     }
 

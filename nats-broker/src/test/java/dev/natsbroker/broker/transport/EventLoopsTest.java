@@ -5,10 +5,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.config.EngineOptions.Transport;
 import dev.natsbroker.broker.config.TlsOptions;
+import dev.natsbroker.broker.conformance.Await;
+import dev.natsbroker.broker.conformance.RawClient;
+import dev.natsbroker.broker.runtime.BrokerClock;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.epoll.Epoll;
+import java.nio.charset.StandardCharsets;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which network transport runs, and that nobody gets another one than was asked for. */
+/** Which network transport runs, that nobody gets another one than was asked for, and how its loops end. */
 class EventLoopsTest {
     private static String networkOf(Transport transport) {
         TlsOptions.Builder tls = TlsFiles.server("server-rsa");
@@ -47,5 +61,42 @@ class EventLoopsTest {
                 .hasMessageContaining("no such library")
                 .hasMessageEndingWith("use AUTO or NIO");
         EventLoops.requireEpoll(null);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldWriteWhatWasAskedForBeforeTheEnd(boolean preferNative) throws Exception {
+        // given
+        EventLoops loops = new EventLoops("ending", 1, preferNative, BrokerClock.system(), new Random(1));
+        LongRead read = new LongRead();
+        SocketListener port = SocketListener.bind(
+                "127.0.0.1", 0, loops, (channel, loop) -> channel.pipeline().addFirst(read));
+        port.accept();
+        try (RawClient client = RawClient.dial(port.address().getPort()).send("?")) {
+            Channel channel = read.begun.get(30, TimeUnit.SECONDS);
+            channel.writeAndFlush(Unpooled.copiedBuffer("last words", StandardCharsets.UTF_8), channel.voidPromise());
+
+            // when
+            Thread closing = new Thread(loops::close);
+            closing.start();
+            Await.until("the end waits for the loop", () -> closing.getState() == Thread.State.TIMED_WAITING);
+            read.mayEnd.complete(true);
+            closing.join();
+
+            // then
+            assertThat(client.readUntilClosed()).isEqualTo("last words");
+        }
+    }
+
+    /** Keeps its loop in the middle of a turn. */
+    private static final class LongRead extends SimpleChannelInboundHandler<ByteBuf> {
+        final CompletableFuture<Channel> begun = new CompletableFuture<>();
+        final CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) throws Exception {
+            begun.complete(context.channel());
+            mayEnd.get(30, TimeUnit.SECONDS);
+        }
     }
 }
