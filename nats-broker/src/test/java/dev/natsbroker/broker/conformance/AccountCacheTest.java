@@ -34,7 +34,6 @@ class AccountCacheTest {
                 "resolver_preload { " + SYSTEM.publicKey() + ": " + Tokens.account(OPERATOR, SYSTEM, "", "") + " }");
         operator = new JetStreamWire(server, login(SYSTEM), "\"headers\":true", "\"no_responders\":true");
         questions = operator.listen("$SYS.REQ.ACCOUNT.*.CLAIMS.LOOKUP");
-        operator.expectNothing(questions); // the server knows the subscription now
     }
 
     @AfterEach

@@ -31,7 +31,6 @@ class AccountLookupTest {
         OperatedServer operated = new OperatedServer(
                 "resolver { dir: '" + folder + "', " + fields + " }\ncluster { name: C1, listen: '127.0.0.1:-1' }");
         questions = operated.system().listen(LOOKUPS);
-        operated.system().expectNothing(questions); // the server knows the subscription now
         return operated;
     }
 

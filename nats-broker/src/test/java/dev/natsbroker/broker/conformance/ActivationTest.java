@@ -70,7 +70,6 @@ class ActivationTest {
         JetStreamWire importer = connect(IMPORTER);
         int ending = importer.listen("ends");
         int staying = importer.listen("stays");
-        importer.expectNothing(staying); // the server knows the subscriptions now
         exporter.post("ends", "first");
         assertThat(importer.next(ending).payload()).isEqualTo("first");
 

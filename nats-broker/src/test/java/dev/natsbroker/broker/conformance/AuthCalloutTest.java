@@ -26,10 +26,6 @@ class AuthCalloutTest {
     private final JetStreamWire service = new JetStreamWire(server, "\"user\":\"auth\"", "\"pass\":\"auth\"");
     private final int requests = service.listen("$SYS.REQ.USER.AUTH");
 
-    {
-        service.hasCome(requests); // the server knows the subscription now
-    }
-
     @AfterEach
     void stop() {
         service.close();
@@ -216,7 +212,6 @@ class AuthCalloutTest {
     @Test
     void shouldTurnAwayEverybodyWhenNobodyAnswers() {
         service.unlisten(requests);
-        service.hasCome(requests);
 
         RawClient client = connect("app");
 

@@ -57,6 +57,7 @@ final class JetStreamWire implements AutoCloseable {
     JetStreamWire(TestServer server, String... fields) {
         client = server.connect(
                 fields.length > 0 ? fields : new String[] {"\"headers\":true", "\"no_responders\":true"});
+        flush();
     }
 
     /** Text with the quotes that JSON wants. */
@@ -64,17 +65,24 @@ final class JetStreamWire implements AutoCloseable {
         return text.replace('\'', '"');
     }
 
-    /** Subscribes; returns the number by which the messages are asked for. */
+    /** Subscribes, and waits until the server knows it; returns the number by which the messages are asked for. */
     int listen(String subject) {
+        int sid = subscribe(subject);
+        flush();
+        return sid;
+    }
+
+    private int subscribe(String subject) {
         int sid = ++lastSid;
         kept.put(sid, new ArrayDeque<>());
         client.send("SUB " + subject + ' ' + sid + "\r\n");
         return sid;
     }
 
-    /** Ends a subscription. */
+    /** Ends a subscription, and waits until the server knows it. */
     void unlisten(int sid) {
         client.send("UNSUB " + sid + "\r\n");
+        flush();
     }
 
     /** Sends text as it is. */
@@ -90,7 +98,7 @@ final class JetStreamWire implements AutoCloseable {
     /** Publishes with a reply subject; returns the subscription of the answers. */
     int request(String subject, String payload, String... headers) {
         String inbox = inbox(lastSid + 1);
-        int sid = listen(inbox);
+        int sid = subscribe(inbox);
         send(subject, inbox, payload, headers);
         return sid;
     }
@@ -205,18 +213,24 @@ final class JetStreamWire implements AutoCloseable {
 
     /** Whether a message has come for a subscription before the answer to a PING. */
     boolean hasCome(int sid) {
-        client.send("PING\r\n");
-        String line = client.readLine();
-        while (!line.equals("PONG")) {
-            take(line);
-            line = client.readLine();
-        }
+        flush();
         return !kept.getOrDefault(sid, new ArrayDeque<>()).isEmpty();
+    }
+
+    /** Waits until the server has read all that was sent: it may serve another connection first. */
+    private void flush() {
+        client.send("PING\r\n");
+        for (String line = client.readLine(); !line.equals("PONG"); line = client.readLine()) {
+            take(line);
+        }
     }
 
     private void take(String line) {
         if (line.equals("PING")) {
             client.send("PONG\r\n");
+            return;
+        }
+        if (line.startsWith("INFO ")) {
             return;
         }
         String[] words = line.split(" ");

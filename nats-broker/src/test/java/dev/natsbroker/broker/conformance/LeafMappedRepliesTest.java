@@ -20,7 +20,7 @@ class LeafMappedRepliesTest {
             "server_name: L", "leafnodes { listen: \"127.0.0.1:-1\", " + port.remote("deny_imports: secret") + " }");
 
     @AutoClose
-    private final LeafPeer hub = port.admit("").send("LS+ _GR_.>\r\n");
+    private final LeafPeer hub = port.admit("").send("LS+ _GR_.>\r\n").sync();
 
     @AutoClose
     private final RawClient service = server.connect();

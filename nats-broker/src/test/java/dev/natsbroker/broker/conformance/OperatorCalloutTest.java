@@ -50,10 +50,6 @@ class OperatorCalloutTest {
     private final JetStreamWire service = new JetStreamWire(server, jwt(Tokens.user(ASKING, SERVICE, "", BEARER)));
     private final int requests = service.listen("$SYS.REQ.USER.AUTH");
 
-    {
-        service.hasCome(requests); // the server knows the subscription now
-    }
-
     @AfterEach
     void stop() {
         service.close();

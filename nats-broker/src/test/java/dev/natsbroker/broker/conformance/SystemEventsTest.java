@@ -27,12 +27,6 @@ class SystemEventsTest {
         server.close();
     }
 
-    private int listen(String subject) {
-        int sid = operator.listen(subject);
-        operator.hasCome(sid); // the server knows the subscription now
-        return sid;
-    }
-
     private RawClient connect(String name) {
         return server.connect(
                 "\"user\":\"" + name + "\"", "\"pass\":\"" + name + "\"", "\"name\":\"n\"", "\"lang\":\"l\"");
@@ -50,8 +44,8 @@ class SystemEventsTest {
     @Test
     void shouldTellWhoComesAndGoes() {
         // given
-        int coming = listen("$SYS.ACCOUNT.A.CONNECT");
-        int going = listen("$SYS.ACCOUNT.*.DISCONNECT");
+        int coming = operator.listen("$SYS.ACCOUNT.A.CONNECT");
+        int going = operator.listen("$SYS.ACCOUNT.*.DISCONNECT");
 
         // when
         RawClient client = connect("a");
@@ -77,8 +71,8 @@ class SystemEventsTest {
     @Test
     void shouldTellWhoWasTurnedAway() {
         // given
-        int refused = listen("$SYS.SERVER.*.CLIENT.AUTH.ERR");
-        int going = listen("$SYS.ACCOUNT.*.DISCONNECT");
+        int refused = operator.listen("$SYS.SERVER.*.CLIENT.AUTH.ERR");
+        int going = operator.listen("$SYS.ACCOUNT.*.DISCONNECT");
 
         // when
         RawClient client = server.open();
@@ -95,11 +89,11 @@ class SystemEventsTest {
     @Test
     void shouldTellHowManyConnectionsAnAccountHas() {
         // given
-        int changes = listen("$SYS.ACCOUNT.A.SERVER.CONNS");
-        int underOldName = listen("$SYS.SERVER.ACCOUNT.A.CONNS");
+        int changes = operator.listen("$SYS.ACCOUNT.A.SERVER.CONNS");
+        int underOldName = operator.listen("$SYS.SERVER.ACCOUNT.A.CONNS");
 
         // when
-        RawClient client = connect("a");
+        RawClient client = connect("a").expectSilenceUntilPong();
 
         // then
         assertThat(next(changes).json().path("conns").intValue()).isOne();
@@ -109,7 +103,7 @@ class SystemEventsTest {
 
     @Test
     void shouldTellHowItDoes() {
-        int figures = listen("$SYS.SERVER.*.STATSZ");
+        int figures = operator.listen("$SYS.SERVER.*.STATSZ");
 
         assertThat(next(figures).json().path("statsz").path("connections").intValue())
                 .isOne();
@@ -118,7 +112,7 @@ class SystemEventsTest {
 
     @Test
     void shouldTellThatItLeaves() {
-        int leaving = listen("$SYS.SERVER.*.LAMEDUCK");
+        int leaving = operator.listen("$SYS.SERVER.*.LAMEDUCK");
 
         server.enterLameDuckMode();
 
