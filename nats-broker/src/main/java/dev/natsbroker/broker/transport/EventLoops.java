@@ -160,14 +160,20 @@ public final class EventLoops implements Network {
     @Override
     public void close() {
         sockets.closeAll();
-        // A loop that stops closes its sockets before it runs its tasks, among which are the last words to clients and
-        // servers.
+        long deadline = BrokerClock.system().nanoTime() + CLOSE_TIMEOUT.toNanos();
+        // A loop that stops closes its sockets first, and only then runs the tasks that would write their last bytes.
         List<Future<?>> lastTasks = contexts.stream()
                 .<Future<?>>map(context -> context.eventLoop().submit(context.timers()::close))
                 .toList();
-        lastTasks.forEach(task -> task.awaitUninterruptibly(CLOSE_TIMEOUT.toMillis()));
-        resources.disposeLater(Duration.ZERO, CLOSE_TIMEOUT).block(CLOSE_TIMEOUT.plusSeconds(1));
+        lastTasks.forEach(task -> task.awaitUninterruptibly(timeUntil(deadline).toMillis()));
+        resources
+                .disposeLater(Duration.ZERO, CLOSE_TIMEOUT)
+                .block(timeUntil(deadline).plusSeconds(1));
         contexts.forEach(LoopContext::discard);
         readBuffers.values().forEach(LoopReadBuffer::release);
+    }
+
+    private static Duration timeUntil(long deadlineNanos) {
+        return Duration.ofNanos(Math.max(0, deadlineNanos - BrokerClock.system().nanoTime()));
     }
 }
