@@ -34,6 +34,7 @@ class AccountCacheTest {
                 "resolver_preload { " + SYSTEM.publicKey() + ": " + Tokens.account(OPERATOR, SYSTEM, "", "") + " }");
         operator = new JetStreamWire(server, login(SYSTEM), "\"headers\":true", "\"no_responders\":true");
         questions = operator.listen("$SYS.REQ.ACCOUNT.*.CLAIMS.LOOKUP");
+        operator.expectNothing(questions);
     }
 
     @AfterEach

@@ -31,6 +31,7 @@ class AccountLookupTest {
         OperatedServer operated = new OperatedServer(
                 "resolver { dir: '" + folder + "', " + fields + " }\ncluster { name: C1, listen: '127.0.0.1:-1' }");
         questions = operated.system().listen(LOOKUPS);
+        operated.system().expectNothing(questions);
         return operated;
     }
 

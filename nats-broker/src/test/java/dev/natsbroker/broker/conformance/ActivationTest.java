@@ -70,6 +70,7 @@ class ActivationTest {
         JetStreamWire importer = connect(IMPORTER);
         int ending = importer.listen("ends");
         int staying = importer.listen("stays");
+        importer.expectNothing(staying);
         exporter.post("ends", "first");
         assertThat(importer.next(ending).payload()).isEqualTo("first");
 

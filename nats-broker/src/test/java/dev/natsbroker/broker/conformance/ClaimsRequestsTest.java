@@ -96,6 +96,7 @@ class ClaimsRequestsTest {
             // given
             JetStreamWire system = operated.system();
             int questions = system.listen("$SYS.REQ.ACCOUNT.*.CLAIMS.LOOKUP");
+            system.expectNothing(questions);
             RawClient client = operated.knock(Tokens.user(ACCOUNT, USER, "", ""));
             system.post(system.next(questions).reply(), Tokens.account(OPERATOR, ACCOUNT, "", ""));
             client.expect("PONG\r\n");

@@ -93,6 +93,7 @@ class JetStreamImportsTest extends JetStreamConformance {
             int gone = guest.request("next", request);
             Await.until("it waits", () -> waiting() == 1);
             guest.unlisten(gone);
+            guest.expectNothing(gone);
 
             // when
             js.publish("C76.a", "x");
@@ -145,6 +146,7 @@ class JetStreamImportsTest extends JetStreamConformance {
         }
         try (JetStreamWire guest = guest()) {
             int delivered = guest.listen("deliver.C76");
+            guest.expectNothing(delivered);
             js.consumer("C76", "C", "'deliver_subject':'deliver.C76','flow_control':true,'idle_heartbeat':60000000000");
             List<JetStreamWire.Message> controls = Stream.generate(() -> guest.next(delivered))
                     .limit(5) // four messages and the request among them
@@ -185,6 +187,7 @@ class JetStreamImportsTest extends JetStreamConformance {
         int gone = guest.request("next", "{\"batch\":3,\"expires\":60000000000}");
         Await.until("it waits", () -> waiting() == 1);
         guest.unlisten(gone);
+        guest.expectNothing(gone);
     }
 
     private int waiting() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import tools.jackson.databind.JsonNode;
@@ -53,11 +54,14 @@ final class JetStreamWire implements AutoCloseable {
     private final RawClient client;
     private final Map<Integer, Queue<Message>> kept = new HashMap<>();
     private int lastSid;
+    /** A client of protocol 1 gets one more INFO after its first PONG. */
+    private boolean awaitsInfo;
 
     JetStreamWire(TestServer server, String... fields) {
         client = server.connect(
                 fields.length > 0 ? fields : new String[] {"\"headers\":true", "\"no_responders\":true"});
         flush();
+        awaitsInfo = List.of(fields).contains("\"protocol\":1");
     }
 
     /** Text with the quotes that JSON wants. */
@@ -230,7 +234,8 @@ final class JetStreamWire implements AutoCloseable {
             client.send("PONG\r\n");
             return;
         }
-        if (line.startsWith("INFO ")) {
+        if (awaitsInfo && line.startsWith("INFO ")) {
+            awaitsInfo = false;
             return;
         }
         String[] words = line.split(" ");

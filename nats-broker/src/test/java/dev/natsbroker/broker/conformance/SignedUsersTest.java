@@ -51,6 +51,7 @@ class SignedUsersTest {
     @Test
     void shouldDescribeAUserInEvents() {
         int events = operated.system().listen("$SYS.ACCOUNT." + ACCOUNT.publicKey() + ".CONNECT");
+        operated.system().expectNothing(events);
 
         operated.logIn(TOKEN);
 
@@ -83,6 +84,7 @@ class SignedUsersTest {
         String login = "\"jwt\":\"" + Tokens.user(exporter, USER, "", "'bearer_token':true") + '"';
         try (JetStreamWire service = new JetStreamWire(operated.server(), login, "\"headers\":true")) {
             int requests = service.listen("help");
+            service.expectNothing(requests);
 
             operated.logIn(TOKEN).send("PUB help in 0\r\n\r\n");
 
