@@ -1,8 +1,7 @@
 package dev.natsbroker.broker;
 
 import dev.natsbroker.broker.account.Accounts;
-import dev.natsbroker.broker.auth.Authenticator;
-import dev.natsbroker.broker.auth.ProxiedAuthenticator;
+import dev.natsbroker.broker.auth.ConnectionAdmission;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.OptionsDifference;
 import dev.natsbroker.broker.connection.Clients;
@@ -25,12 +24,12 @@ import dev.natsbroker.broker.system.Administration;
 import dev.natsbroker.broker.transport.BindFailedException;
 import dev.natsbroker.broker.transport.ClientListener;
 import dev.natsbroker.broker.transport.Network;
-import dev.natsbroker.broker.transport.TlsSetup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -59,9 +58,6 @@ final class BrokerRuntime implements BrokerView {
     private final Moment startedAt;
     private final AccountSetup accountSetup;
     private final Sharing sharing;
-    /** The TLS that the client port begins with. */
-    private final @Nullable TlsSetup tls;
-
     private final MemoryWatch memory;
     private final Network network;
     private final ExecutorService authExecutor;
@@ -75,10 +71,10 @@ final class BrokerRuntime implements BrokerView {
     private volatile @Nullable JetStreamService jetStream;
     private volatile @Nullable ClusterService cluster;
     private volatile BrokerOptions options;
-    private volatile ProxiedAuthenticator authenticator;
+    private volatile Preparation inForce;
     private volatile Moment optionsLoadedAt;
     private volatile @Nullable ClientListener listener;
-    private final WebSocketPort webSocket;
+    private final WebSocketPort webSocket = new WebSocketPort();
     private volatile @Nullable MonitoringServer monitoring;
     private volatile boolean running;
     private volatile boolean lameDuck;
@@ -94,14 +90,12 @@ final class BrokerRuntime implements BrokerView {
             @Nullable Runnable reloadOnRequest) {
         this.authExecutor = machine.thread("nats-auth");
         this.machine = machine;
-        this.logins = LoginServices.of(given, clock, random, log, authExecutor);
+        this.logins = LoginServices.of(given, clock, random, log, authExecutor, this::clusterName);
         this.serverId = logins.serverId();
         Preparation prepared = Preparation.of(given, clock, random, log, authExecutor, disk, logins);
         BrokerOptions options = prepared.options();
-        this.authenticator = prepared.authenticator();
+        this.inForce = prepared;
         this.options = options;
-        this.tls = prepared.tls();
-        this.webSocket = new WebSocketPort(prepared.webSocket());
         this.clock = clock;
         this.log = log;
         this.random = random;
@@ -118,12 +112,13 @@ final class BrokerRuntime implements BrokerView {
         this.renewal = new AccountRenewal(machine, control, clock, log, this::renewAccounts);
         AccountFinder finder = logins.finder();
         if (finder != null) {
-            finder.connect(renewal.worker(), this::renewAccounts, () -> authenticator.users());
+            finder.connect(renewal.worker(), this::renewAccounts, () -> Objects.requireNonNull(inForce.operator()));
         }
         this.sharing = new Sharing(accountSetup.accounts(), clock, random, serverName(), this::clusterName, control);
         sharing.apply(options);
         this.clients = new Clients(
-                SettingsPublisher.initial(options, prepared.authenticator(), serverId),
+                SettingsPublisher.initial(options, prepared.admission(), serverId),
+                this::admission,
                 accountSetup.accounts(),
                 log,
                 clock,
@@ -139,7 +134,7 @@ final class BrokerRuntime implements BrokerView {
             startMonitoring();
             logins.requests()
                     .connect(accounts(), control, new LaneFailures(log, memory), LoginServices.patience(options));
-            webSocket.open(options, network, clients, log, interceptors);
+            webSocket.open(options, inForce.webSocketTls(), network, clients, log, interceptors);
             SystemService services = SystemService.start(
                     this, machine, control, pages, random, log, new LaneFailures(log, memory), administration());
             system = services;
@@ -152,7 +147,7 @@ final class BrokerRuntime implements BrokerView {
                     Math.max(0, options.listen().port()),
                     network,
                     clients,
-                    tls,
+                    inForce.tls(),
                     options.listen().proxyProtocol(),
                     interceptors.channels());
             listener = bound;
@@ -233,8 +228,8 @@ final class BrokerRuntime implements BrokerView {
             if (bound != null) {
                 bound.useTls(prepared.tls());
             }
-            webSocket.use(prepared.webSocket());
-            authenticator = prepared.authenticator();
+            webSocket.useTls(prepared.webSocketTls());
+            inForce = prepared;
             ofOthers.run();
             settings.publish();
             renewal.expectAt(accountsChangeAt());
@@ -262,7 +257,7 @@ final class BrokerRuntime implements BrokerView {
     }
 
     private Optional<OperatorMode> operatorMode() {
-        return authenticator.users() instanceof TokenAuthenticator jwt ? Optional.of(jwt.mode()) : Optional.empty();
+        return Optional.ofNullable(inForce.operator()).map(TokenAuthenticator::mode);
     }
 
     @Override
@@ -465,9 +460,9 @@ final class BrokerRuntime implements BrokerView {
         return lameDuck;
     }
 
-    /** Knows who may connect as a client. */
-    Authenticator authenticator() {
-        return authenticator;
+    /** Decides who may connect now. */
+    ConnectionAdmission admission() {
+        return inForce.admission();
     }
 
     @Nullable

@@ -1,7 +1,5 @@
 package dev.natsbroker.broker;
 
-import dev.natsbroker.broker.auth.Authenticator;
-import dev.natsbroker.broker.auth.ConfiguredAuthenticator;
 import dev.natsbroker.broker.cluster.PeerHost;
 import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerTraffic;
@@ -82,7 +80,7 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
         ClusterService opened = new ClusterService(broker, network, host);
         LeafService leafNodes = opened.leafNodes;
         if (leafNodes != null) {
-            leafNodes.nodes().watch(system.services()::leafNodeConnected);
+            leafNodes.nodes().watch(system.services().leafWatcher());
         }
         if (leafNodes != null && leafNodes.address() != null) {
             webSocket.acceptLeafNodes(leafNodes.nodes()::accept);
@@ -102,17 +100,8 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
 
     private LeafService openLeafNodes(Network network) {
         LeafNodeOptions options = broker.options().leafNodes();
-        Authenticator ofLeafNodes = options.users().isEmpty()
-                ? null
-                : ConfiguredAuthenticator.of(options.applyTo(broker.options()), host.slowLogins());
         LeafService opened = LeafService.open(
-                broker.options(),
-                self(broker),
-                broker.accounts(),
-                network,
-                host,
-                () -> ofLeafNodes == null ? broker.authenticator() : ofLeafNodes,
-                this::clusterName);
+                broker.options(), self(broker), broker.accounts(), network, host, broker::admission, this::clusterName);
         InetSocketAddress address = opened.address();
         if (address != null) {
             host.log()

@@ -41,9 +41,17 @@ record LoginServices(
         @Nullable CalloutServer callouts,
         VerifiedTokens tokens,
         @Nullable AccountFinder finder) {
-    /** @param slow runs checks of passwords and signatures */
+    /**
+     * @param slow runs checks of passwords and signatures
+     * @param cluster the name of the server's cluster; null if it stands alone
+     */
     static LoginServices of(
-            BrokerOptions given, BrokerClock clock, RandomGenerator random, ServerLog log, Executor slow) {
+            BrokerOptions given,
+            BrokerClock clock,
+            RandomGenerator random,
+            ServerLog log,
+            Executor slow,
+            Supplier<@Nullable String> cluster) {
         ServerRequests requests = new ServerRequests(random);
         if (given.authorization().callout() == null
                 && !given.authorization().operator().isEnabled()) {
@@ -60,6 +68,7 @@ record LoginServices(
                         CurveKey.generate(random),
                         Objects.requireNonNullElse(given.identity().serverName(), key.publicKey()),
                         BrokerVersion.COMPATIBLE,
+                        cluster,
                         requests,
                         clock,
                         random,

@@ -2,7 +2,7 @@ package dev.natsbroker.broker;
 
 import dev.natsbroker.broker.auth.Authenticator;
 import dev.natsbroker.broker.auth.ConfiguredAuthenticator;
-import dev.natsbroker.broker.auth.ProxiedAuthenticator;
+import dev.natsbroker.broker.auth.ConnectionAdmission;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.CalloutOptions;
 import dev.natsbroker.broker.config.TlsOptions;
@@ -26,15 +26,17 @@ import org.jspecify.annotations.Nullable;
  * this, so that they refuse the same.
  *
  * @param options the options in force: with the accounts of operator mode, if that is on
- * @param authenticator knows the users
+ * @param admission decides who may connect, at every port
+ * @param operator knows the accounts of operator mode; null outside of it
  * @param tls the TLS of the client port, with its files loaded; null for plain text
- * @param webSocket what the port for WebSocket clients needs; null without that port
+ * @param webSocketTls the same for the WebSocket port
  */
 record Preparation(
         BrokerOptions options,
-        ProxiedAuthenticator authenticator,
+        ConnectionAdmission admission,
+        @Nullable TokenAuthenticator operator,
         @Nullable TlsSetup tls,
-        WebSocketPort.@Nullable Prepared webSocket) {
+        @Nullable TlsSetup webSocketTls) {
 
     /**
      * Checks and makes the parts.
@@ -64,21 +66,23 @@ record Preparation(
         }
         EventLoops.requireAvailable(options.engine().transport());
         AccountSetup.requireUsable(options, random);
-        CalloutOptions callout = options.authorization().callout();
-        Authenticator ofAllPorts =
+        TokenAuthenticator byJwt =
                 operator == null ? null : new TokenAuthenticator(operator, clock, callouts, finder, slowLogins);
-        if (operator == null && callout != null && callouts != null) {
-            ofAllPorts = new CalloutAuthenticator(
-                    ConfiguredAuthenticator.of(options, slowLogins), options, callout, callouts);
-        }
         TlsOptions tls = options.tls();
+        TlsOptions webSocketTls =
+                options.webSocket().enabled() ? options.webSocket().tls() : null;
         return new Preparation(
                 options,
-                new ProxiedAuthenticator(
-                        ofAllPorts == null ? ConfiguredAuthenticator.of(options, slowLogins) : ofAllPorts,
-                        options.listen().trustedProxies(),
-                        slowLogins),
+                new ConnectionAdmission(
+                        options, users -> byJwt == null ? withCallout(users, options, callouts) : byJwt, slowLogins),
+                byJwt,
                 tls == null ? null : new TlsSetup(tls, options.allowNonTls(), clock, log),
-                WebSocketPort.Prepared.of(options, ofAllPorts, clock, log, slowLogins));
+                webSocketTls == null ? null : TlsSetup.withoutInfo(webSocketTls, clock, log));
+    }
+
+    private static Authenticator withCallout(
+            ConfiguredAuthenticator users, BrokerOptions options, @Nullable CalloutServer server) {
+        CalloutOptions callout = options.authorization().callout();
+        return callout == null || server == null ? users : new CalloutAuthenticator(users, options, callout, server);
     }
 }

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker;
 
-import dev.natsbroker.broker.auth.Authenticator;
+import dev.natsbroker.broker.auth.LoginRequirements;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.HandshakeFirst;
 import dev.natsbroker.broker.config.LimitOptions;
@@ -16,7 +16,7 @@ import java.util.List;
 final class Settings {
     private Settings() {}
 
-    static ClientSettings of(BrokerOptions options, Authenticator authenticator, ServerInfo info) {
+    static ClientSettings of(BrokerOptions options, ServerInfo info) {
         LimitOptions limits = options.limits();
         TimingOptions timing = options.timing();
         return new ClientSettings(
@@ -38,17 +38,11 @@ final class Settings {
                 options.log().trace(),
                 options.log().traceHeaders(),
                 options.log().maxTracedMessageBytes(),
-                info,
-                authenticator);
+                info);
     }
 
     static ServerInfo info(
-            BrokerOptions options,
-            String serverId,
-            String host,
-            int port,
-            Authenticator authenticator,
-            boolean lameDuck) {
+            BrokerOptions options, String serverId, String host, int port, LoginRequirements login, boolean lameDuck) {
         TlsOptions tls = options.tls();
         String name = options.identity().serverName();
         return new ServerInfo(
@@ -59,7 +53,7 @@ final class Settings {
                 host,
                 port,
                 !options.limits().noHeaderSupport(),
-                authenticator.authRequired(),
+                login.authRequired(),
                 tls != null && !options.allowNonTls(),
                 tls != null && (tls.verify() || tls.verifyAndMap()),
                 tls != null && options.allowNonTls(),
@@ -69,7 +63,7 @@ final class Settings {
                 options.jetStream().domain(),
                 List.of(),
                 lameDuck,
-                authenticator.xkey());
+                login.xkey());
     }
 
     /** Whether INFO never comes before the handshake, so that no client can stay in plain text. */

@@ -1,7 +1,9 @@
 package dev.natsbroker.broker;
 
-import dev.natsbroker.broker.auth.Authenticator;
+import dev.natsbroker.broker.auth.ConnectionAdmission;
+import dev.natsbroker.broker.auth.LoginRequirements;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.connection.ClientSettings;
 import dev.natsbroker.broker.protocol.ServerInfo;
 import java.util.concurrent.locks.ReentrantLock;
@@ -19,10 +21,11 @@ final class SettingsPublisher {
     }
 
     /** The settings before the ports are open. */
-    static ClientSettings initial(BrokerOptions options, Authenticator authenticator, String serverId) {
+    static ClientSettings initial(BrokerOptions options, ConnectionAdmission admission, String serverId) {
         String host = options.listen().host();
         int port = options.listen().port();
-        return Settings.of(options, authenticator, Settings.info(options, serverId, host, port, authenticator, false));
+        LoginRequirements login = admission.requirementsOf(ConnectionType.STANDARD);
+        return Settings.of(options, Settings.info(options, serverId, host, port, login, false));
     }
 
     /** Gives all clients the settings that hold now. */
@@ -32,15 +35,22 @@ final class SettingsPublisher {
             BrokerOptions options = broker.options();
             String host = options.listen().host();
             int port = broker.clientAddress().getPort();
-            ServerInfo info =
-                    Settings.info(options, broker.serverId(), host, port, broker.authenticator(), broker.isLameDuck());
-            ClientSettings settings = Settings.of(options, broker.authenticator(), inCluster(info, false));
+            ConnectionAdmission admission = broker.admission();
+            ServerInfo info = Settings.info(
+                    options,
+                    broker.serverId(),
+                    host,
+                    port,
+                    admission.requirementsOf(ConnectionType.STANDARD),
+                    broker.isLameDuck());
+            ClientSettings settings = Settings.of(options, inCluster(info, false));
             broker.clients()
                     .reconfigure(
                             settings,
                             webSocket.settings(
                                     options,
                                     broker.serverId(),
+                                    admission.requirementsOf(ConnectionType.WEBSOCKET),
                                     broker.isLameDuck(),
                                     ofPort -> inCluster(ofPort, true),
                                     settings));

@@ -1,22 +1,17 @@
 package dev.natsbroker.broker;
 
-import dev.natsbroker.broker.auth.Authenticator;
-import dev.natsbroker.broker.auth.ConfiguredAuthenticator;
-import dev.natsbroker.broker.auth.ProxiedAuthenticator;
+import dev.natsbroker.broker.auth.LoginRequirements;
 import dev.natsbroker.broker.config.BrokerOptions;
-import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.config.WebSocketOptions;
 import dev.natsbroker.broker.connection.ClientSettings;
 import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.protocol.ServerInfo;
-import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.transport.TlsSetup;
 import dev.natsbroker.broker.websocket.LeafNodeAcceptor;
 import dev.natsbroker.broker.websocket.WebSocketListener;
 import java.net.InetSocketAddress;
-import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -25,59 +20,30 @@ import org.jspecify.annotations.Nullable;
  * {@link BrokerRuntime}, read by any thread.
  */
 final class WebSocketPort {
-    private volatile @Nullable Prepared prepared;
     private volatile @Nullable WebSocketListener listener;
 
-    /** @param prepared from the options at the start */
-    WebSocketPort(@Nullable Prepared prepared) {
-        this.prepared = prepared;
-    }
-
     /**
-     * What options ask for, made and checked.
+     * Opens the port if the options name one; clients are served from {@link #accept()} on.
      *
-     * @param authenticator knows who may connect by WebSocket
      * @param tls the TLS of the port, with its files loaded; null for plain text
      */
-    record Prepared(Authenticator authenticator, @Nullable TlsSetup tls) {
-        /**
-         * Null if the options name no port.
-         *
-         * @param ofAll knows the users of all ports; null if those of each port are configured
-         */
-        static @Nullable Prepared of(
-                BrokerOptions options,
-                @Nullable Authenticator ofAll,
-                BrokerClock clock,
-                ServerLog log,
-                Executor slowLogins) {
-            WebSocketOptions webSocket = options.webSocket();
-            if (!webSocket.enabled()) {
-                return null;
-            }
-            TlsOptions tls = webSocket.tls();
-            return new Prepared(
-                    new ProxiedAuthenticator(
-                            ofAll == null ? ConfiguredAuthenticator.of(webSocket.applyTo(options), slowLogins) : ofAll,
-                            options.listen().trustedProxies(),
-                            slowLogins),
-                    tls == null ? null : TlsSetup.withoutInfo(tls, clock, log));
-        }
-    }
-
-    /** Opens the port; clients are served from {@link #accept()} on. */
-    void open(BrokerOptions options, Network network, Clients clients, ServerLog log, Interceptors interceptors) {
-        Prepared ready = prepared;
-        if (ready == null) {
+    void open(
+            BrokerOptions options,
+            @Nullable TlsSetup tls,
+            Network network,
+            Clients clients,
+            ServerLog log,
+            Interceptors interceptors) {
+        WebSocketOptions webSocket = options.webSocket();
+        if (!webSocket.enabled()) {
             return;
         }
-        WebSocketOptions webSocket = options.webSocket();
         WebSocketListener bound =
-                WebSocketListener.bind(webSocket, network, clients, log, ready.tls(), interceptors.channels());
+                WebSocketListener.bind(webSocket, network, clients, log, tls, interceptors.channels());
         listener = bound;
-        log.info("Listening for websocket clients on " + (ready.tls() == null ? "ws" : "wss") + "://"
+        log.info("Listening for websocket clients on " + (tls == null ? "ws" : "wss") + "://"
                 + StartBanner.hostAndPort(webSocket.host(), bound.address()));
-        if (ready.tls() == null) {
+        if (tls == null) {
             log.warn("Websocket not configured with TLS. DO NOT USE IN PRODUCTION!");
         }
     }
@@ -97,12 +63,11 @@ final class WebSocketPort {
         }
     }
 
-    /** Takes over what a reload has prepared. */
-    void use(@Nullable Prepared reloaded) {
-        prepared = reloaded;
+    /** Takes over the certificates of a reload. */
+    void useTls(@Nullable TlsSetup tls) {
         WebSocketListener bound = listener;
-        if (bound != null && reloaded != null) {
-            bound.useTls(reloaded.tls());
+        if (bound != null) {
+            bound.useTls(tls);
         }
     }
 
@@ -114,12 +79,12 @@ final class WebSocketPort {
     ClientSettings settings(
             BrokerOptions options,
             String serverId,
+            LoginRequirements login,
             boolean lameDuck,
             UnaryOperator<ServerInfo> cluster,
             ClientSettings ofOthers) {
-        Prepared ready = prepared;
         InetSocketAddress address = address();
-        if (ready == null || address == null) {
+        if (address == null) {
             return ofOthers;
         }
         WebSocketOptions webSocket = options.webSocket();
@@ -128,9 +93,7 @@ final class WebSocketPort {
                 applied.toBuilder()
                         .authorization(authorization -> authorization.timeout(webSocket.authTimeout(options)))
                         .build(),
-                ready.authenticator(),
-                cluster.apply(Settings.info(
-                        applied, serverId, webSocket.host(), address.getPort(), ready.authenticator(), lameDuck)));
+                cluster.apply(Settings.info(applied, serverId, webSocket.host(), address.getPort(), login, lameDuck)));
     }
 
     /** The address that is listened on; null if there is none. */

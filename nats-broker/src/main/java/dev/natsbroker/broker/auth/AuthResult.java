@@ -1,23 +1,21 @@
 package dev.natsbroker.broker.auth;
 
+import dev.natsbroker.broker.protocol.CloseReason;
+import dev.natsbroker.broker.protocol.ProtocolError;
 import org.jspecify.annotations.Nullable;
 
-/** The answer to a client's credentials. */
+/** The answer to a peer's credentials. */
 public sealed interface AuthResult {
 
-    /**
-     * The client is in.
-     *
-     * @param identity who it is
-     */
+    /** The peer is admitted as {@code identity}. */
     record Accepted(UserIdentity identity) implements AuthResult {}
 
     /**
-     * The client is turned away with {@code Authorization Violation}, which tells no details.
+     * The peer is rejected, with an error that tells it no details.
      *
-     * @param reason for the log, and for the service
-     * @param refusal for monitoring
-     * @param serviceAccount the account whose service was asked about the client; null if none was
+     * @param reason for the log, and for the auth callout's account
+     * @param refusal for the peer, and for monitoring
+     * @param serviceAccount the account whose auth callout was asked; null if none was
      */
     record Rejected(
             String reason, Refusal refusal, @Nullable String serviceAccount) implements AuthResult {
@@ -32,17 +30,37 @@ public sealed interface AuthResult {
         }
     }
 
-    /** What a client was turned away for. */
+    /** What a peer was rejected for. */
     enum Refusal {
         /** Wrong or missing credentials. */
-        CREDENTIALS,
+        CREDENTIALS(ProtocolError.AUTHORIZATION_VIOLATION, CloseReason.AUTHENTICATION_FAILURE),
+        /** The time of a user who was in has ended. */
+        EXPIRED(ProtocolError.AUTHENTICATION_EXPIRED, CloseReason.AUTHENTICATION_EXPIRED),
         /** The account has revoked a user who was in. */
-        REVOKED,
+        REVOKED(ProtocolError.AUTHENTICATION_REVOKED, CloseReason.CREDENTIALS_REVOKED),
         /** The account of a user who was in has expired, or is gone. */
-        ACCOUNT_ENDED,
+        ACCOUNT_ENDED(ProtocolError.ACCOUNT_EXPIRED, CloseReason.AUTHENTICATION_EXPIRED),
         /** A proxy that is not trusted has signed. */
-        PROXY_NOT_TRUSTED,
+        PROXY_NOT_TRUSTED(ProtocolError.AUTHORIZATION_VIOLATION, CloseReason.PROXY_NOT_TRUSTED),
         /** No proxy has signed for a user who may only come by one. */
-        PROXY_REQUIRED
+        PROXY_REQUIRED(ProtocolError.AUTHORIZATION_VIOLATION, CloseReason.PROXY_REQUIRED);
+
+        private final ProtocolError error;
+        private final CloseReason closeReason;
+
+        Refusal(ProtocolError error, CloseReason closeReason) {
+            this.error = error;
+            this.closeReason = closeReason;
+        }
+
+        /** What the peer is sent. */
+        public ProtocolError error() {
+            return error;
+        }
+
+        /** What monitoring shows. */
+        public CloseReason closeReason() {
+            return closeReason;
+        }
     }
 }

@@ -1,71 +1,85 @@
 package dev.natsbroker.broker.auth;
 
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Who a client claims to be, and what proves it. The expensive part is {@link #isProven}.
- *
- * @param credentials of the client, with the user that was found for it
- * @param identity who it would be; null if there is nobody like that
- * @param proof what has to be shown
- * @param stored the configured password or token; null where none is compared
- */
-record Claim(
-        Credentials credentials,
-        @Nullable UserIdentity identity,
-        Proof proof,
-        @Nullable Password stored) {
+/** Which configured user a peer claims to be, and what it has to show for that. Immutable. */
+public final class Claim {
+    private final Credentials credentials;
+    private final @Nullable UserIdentity identity;
+    private final @Nullable Password secret;
+    private final @Nullable String offered;
 
-    private enum Proof {
-        IMPOSSIBLE,
-        NONE,
-        PASSWORD,
-        TOKEN,
-        SIGNATURE
+    private Claim(
+            Credentials credentials,
+            @Nullable UserIdentity identity,
+            @Nullable Password secret,
+            @Nullable String offered) {
+        this.credentials = credentials;
+        this.identity = identity;
+        this.secret = secret;
+        this.offered = offered;
     }
 
-    static Claim refused(Credentials credentials) {
-        return new Claim(credentials, null, Proof.IMPOSSIBLE, null);
+    /** No rule of the port fits. */
+    static Claim toNobody(Credentials credentials) {
+        return new Claim(credentials, null, null, null);
     }
 
-    static Claim granted(Credentials credentials, UserIdentity identity) {
-        return new Claim(credentials, identity, Proof.NONE, null);
+    static Claim withoutProof(Credentials credentials, UserIdentity identity) {
+        return new Claim(credentials, identity.provenBy(Proof.NONE), null, null);
     }
 
-    static Claim byPassword(Credentials credentials, UserIdentity identity, Password stored) {
-        return new Claim(credentials, identity, Proof.PASSWORD, stored);
+    static Claim byPassword(Credentials credentials, ConfiguredUser user) {
+        return new Claim(credentials, user.identity(), user.password(), credentials.pass());
     }
 
-    static Claim byToken(Credentials credentials, UserIdentity identity, Password stored) {
-        return new Claim(credentials, identity, Proof.TOKEN, stored);
+    static Claim byToken(Credentials credentials, ConfiguredUser holder) {
+        return new Claim(
+                credentials,
+                holder.identity().named(credentials.displayName()),
+                holder.password(),
+                credentials.token());
     }
 
-    static Claim bySignature(Credentials credentials, UserIdentity identity) {
-        return new Claim(credentials, identity, Proof.SIGNATURE, null);
+    static Claim bySignature(Credentials credentials, ConfiguredUser user) {
+        return new Claim(credentials, user.identity(), null, null);
     }
 
+    /** The peer's credentials, with the user that its certificate or the {@code no_auth_user} stands for. */
+    public Credentials credentials() {
+        return credentials;
+    }
+
+    /** Who the peer is if it proves the claim; null if there is no such user. */
+    public @Nullable UserIdentity identity() {
+        return identity;
+    }
+
+    /** Whether {@link #check} takes so long that it must be kept off the event loops. */
     boolean isExpensive() {
-        return proof == Proof.SIGNATURE || (stored != null && stored.isExpensive());
+        return secret != null ? secret.isExpensive() : identity != null && identity.proof() instanceof Proof.Signature;
     }
 
-    boolean isProven() {
-        return switch (proof) {
-            case IMPOSSIBLE -> false;
-            case NONE -> true;
-            case PASSWORD -> stored != null && stored.matches(credentials.pass());
-            case TOKEN -> stored != null && stored.matches(credentials.token());
-            case SIGNATURE -> isNonceSigned();
-        };
+    /** Checks the password, token or signature. */
+    public AuthResult check() {
+        return identity != null && isProven(identity.proof())
+                ? new AuthResult.Accepted(identity)
+                : credentials.rejected();
     }
 
-    private boolean isNonceSigned() {
-        String nkey = credentials.nkey();
-        String nonce = credentials.nonce();
-        byte[] signature = credentials.sig() == null ? null : NKey.decodeSignature(credentials.sig());
-        if (nkey == null || nonce == null || signature == null || !NKey.isPublicKey(NKey.Type.USER, nkey)) {
-            return false;
+    private boolean isProven(Proof required) {
+        if (required instanceof Proof.Signature signature) {
+            return credentials.isSignedBy(signature.nkey());
         }
-        return NKey.ofPublicKey(nkey).verify(nonce.getBytes(StandardCharsets.UTF_8), signature);
+        return secret != null ? secret.matches(offered) : required instanceof Proof.None;
+    }
+
+    /** The same for a peer that has given the proof {@code earlier}. */
+    public AuthResult checkAgainst(Proof earlier) {
+        return identity != null
+                        && (identity.proof() instanceof Proof.None
+                                || identity.proof().equals(earlier))
+                ? new AuthResult.Accepted(identity)
+                : credentials.rejected();
     }
 }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param language the language of its library
  * @param version the version of its library
  * @param protocol the protocol version in its CONNECT
+ * @param tls what its TLS handshake agreed on; null without TLS
  */
 public record ClientDetails(
         long id,
@@ -18,7 +19,8 @@ public record ClientDetails(
         @Nullable String name,
         @Nullable String language,
         @Nullable String version,
-        int protocol) {
+        int protocol,
+        @Nullable TlsDetails tls) {
     /** Nothing is known, and nobody asks. */
-    public static final ClientDetails UNKNOWN = new ClientDetails(0, "", null, null, null, 0);
+    public static final ClientDetails UNKNOWN = new ClientDetails(0, "", null, null, null, 0, null);
 }

@@ -2,12 +2,13 @@ package dev.natsbroker.broker.auth;
 
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.subject.Subjects;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client said of itself in CONNECT, and what the server knows of its connection. Empty texts count as absent.
+ * What a peer said of itself in CONNECT, and what the server knows of its connection. Empty texts count as absent.
  *
  * @param user user name
  * @param pass password
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param proxySig signature of the nonce by a proxy
  * @param nonce the nonce that INFO showed; null if it showed none
  * @param type kind of the connection
- * @param certs the client's certificate chain, its own first; empty without TLS
+ * @param certs the certificates that TLS has verified, the peer's own first; empty if the port asks for none
  * @param client its connection
  */
 public record Credentials(
@@ -33,6 +34,7 @@ public record Credentials(
         ConnectionType type,
         List<X509Certificate> certs,
         ClientDetails client) {
+    private static final String ERROR = "authentication error";
 
     public Credentials {
         user = presence(user);
@@ -70,6 +72,11 @@ public record Credentials(
         return user == null && pass == null && token == null;
     }
 
+    /** Whether another server has sent them. */
+    public boolean isOfLeafNode() {
+        return type == ConnectionType.LEAFNODE || type == ConnectionType.LEAFNODE_WS;
+    }
+
     /** The name that monitoring shows for the client; null for none. */
     public @Nullable String displayName() {
         if (nkey != null) {
@@ -90,14 +97,46 @@ public record Credentials(
         return token == null ? null : UserIdentity.TOKEN_LABEL;
     }
 
-    /** The same of another user: the one whom the client's certificate names. */
-    public Credentials as(@Nullable String mappedUser) {
-        return new Credentials(mappedUser, pass, token, nkey, sig, jwt, proxySig, nonce, type, certs, client);
+    /** Whether the peer has signed the nonce with the key of this user. Takes a part of a millisecond. */
+    public boolean isSignedBy(String userKey) {
+        return NKey.isPublicKey(NKey.Type.USER, userKey) && signsNonce(sig, userKey);
     }
 
-    /** The same with the token of a user. */
-    public Credentials withJwt(String token) {
-        return new Credentials(user, pass, this.token, nkey, sig, token, proxySig, nonce, type, certs, client);
+    /** The same for the signature of a proxy. */
+    boolean isProxySignedBy(String proxyKey) {
+        return signsNonce(proxySig, proxyKey);
+    }
+
+    private boolean signsNonce(@Nullable String encoded, String publicKey) {
+        byte[] signature = encoded == null ? null : NKey.decodeSignature(encoded);
+        return signature != null
+                && nonce != null
+                && NKey.ofPublicKey(publicKey).verify(nonce.getBytes(StandardCharsets.UTF_8), signature);
+    }
+
+    /** The answer to credentials that are wrong or missing. */
+    AuthResult rejected() {
+        String label = label();
+        return new AuthResult.Rejected(label == null ? ERROR : ERROR + " - " + label);
+    }
+
+    AuthResult rejected(String why, AuthResult.Refusal refusal) {
+        String label = label();
+        return new AuthResult.Rejected(ERROR + " - " + (label == null ? why : label + " - " + why), refusal);
+    }
+
+    /** The same of the user whom a certificate or the {@code no_auth_user} stands for. */
+    Credentials as(String newUser, @Nullable String newPass) {
+        return new Credentials(newUser, newPass, token, nkey, sig, jwt, proxySig, nonce, type, certs, client);
+    }
+
+    Credentials withNkey(String newNkey) {
+        return new Credentials(user, pass, token, newNkey, sig, jwt, proxySig, nonce, type, certs, client);
+    }
+
+    /** The same with a user JWT. */
+    public Credentials withJwt(String newJwt) {
+        return new Credentials(user, pass, token, nkey, sig, newJwt, proxySig, nonce, type, certs, client);
     }
 
     private static @Nullable String presence(@Nullable String text) {

@@ -45,9 +45,11 @@ record DistinguishedName(List<Set<String>> parts) {
                 .allMatch(attribute -> types.contains(attribute.substring(0, attribute.indexOf('='))));
     }
 
-    /** Whether the other name has the same parts in any order. */
-    boolean hasSamePartsAs(DistinguishedName other) {
-        return countsOf(parts).equals(countsOf(other.parts));
+    /** How often each part occurs: equal for names that have the same parts in any order. */
+    Map<Set<String>, Integer> unordered() {
+        Map<Set<String>, Integer> counts = new HashMap<>();
+        parts.forEach(part -> counts.merge(part, 1, Integer::sum));
+        return counts;
     }
 
     /** The values of an attribute type given in capitals, in the order of the text. */
@@ -57,12 +59,6 @@ record DistinguishedName(List<Set<String>> parts) {
                 .filter(attribute -> attribute.startsWith(type + "="))
                 .map(attribute -> attribute.substring(type.length() + 1))
                 .toList();
-    }
-
-    private static Map<Set<String>, Integer> countsOf(List<Set<String>> parts) {
-        Map<Set<String>, Integer> counts = new HashMap<>();
-        parts.forEach(part -> counts.merge(part, 1, Integer::sum));
-        return counts;
     }
 
     private static Set<String> attributes(Rdn relative) {

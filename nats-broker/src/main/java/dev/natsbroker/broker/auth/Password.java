@@ -24,6 +24,15 @@ public final class Password {
         this.stored = text.getBytes(StandardCharsets.UTF_8);
     }
 
+    /** The password or hash as it is configured; empty for none. */
+    String configured() {
+        return new String(stored, StandardCharsets.UTF_8);
+    }
+
+    boolean isEmpty() {
+        return stored.length == 0;
+    }
+
     /** Whether a check takes milliseconds and must be kept off the event loops. */
     public boolean isExpensive() {
         return hashed;

@@ -59,6 +59,11 @@ public final class Permissions {
         return new SubjectRules(before.allow(), all);
     }
 
+    /** Whether both allow the same; null is everything. */
+    public static boolean areSame(@Nullable Permissions one, @Nullable Permissions other) {
+        return one == other || one != null && other != null && one.options.equals(other.options);
+    }
+
     /** What they were made from. */
     public PermissionOptions options() {
         return options;

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.auth;
 
 import dev.natsbroker.broker.config.ResponseOptions;
+import dev.natsbroker.broker.runtime.BrokerClock;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -28,6 +29,12 @@ public final class ResponsePermits {
         this.expiresNanos =
                 options.expires().isNegative() ? -1 : options.expires().toNanos();
         this.nanoClock = nanoClock;
+    }
+
+    /** For one connection of a user with these permissions; null if it has no {@code allow_responses}. */
+    public static @Nullable ResponsePermits of(@Nullable Permissions granted, BrokerClock clock) {
+        ResponseOptions responses = granted == null ? null : granted.responses();
+        return responses == null ? null : new ResponsePermits(responses, clock::nanoTime);
     }
 
     /** Notes the reply subject of a received message; one that is known already starts again. */

@@ -1,44 +1,34 @@
 package dev.natsbroker.broker.auth;
 
-import dev.natsbroker.broker.config.AccountOptions;
-import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConnectionType;
-import dev.natsbroker.broker.config.PermissionOptions;
-import dev.natsbroker.broker.config.UserOptions;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** All configured users of all accounts, by name and by NKey. Immutable. */
+/** Configured users by name, by NKey and by certificate. Immutable. */
 final class UserTable {
-    private final Map<String, User> byName = new HashMap<>();
-    private final Map<String, User> byNkey = new HashMap<>();
-    private final Map<User, DistinguishedName> distinguishedNames = new HashMap<>();
+    private record Subject(DistinguishedName name, ConfiguredUser user) {}
 
-    /** @param withCertificates whether users are looked up by certificate, too */
-    UserTable(BrokerOptions options, boolean withCertificates) {
-        PermissionOptions defaults = options.authorization().defaultPermissions();
-        options.authorization().users().forEach(user -> add(user, BrokerOptions.GLOBAL_ACCOUNT, defaults));
-        for (AccountOptions account : options.accounts().values()) {
-            account.users().forEach(user -> add(user, account.name(), account.defaultPermissions()));
-        }
-        if (withCertificates) {
-            byName.forEach((name, user) -> {
-                DistinguishedName parsed = DistinguishedName.parse(name);
-                if (parsed != null) {
-                    distinguishedNames.put(user, parsed);
-                }
-            });
-        }
-    }
+    private final Map<String, ConfiguredUser> byName = new HashMap<>();
+    private final Map<String, ConfiguredUser> byNkey = new HashMap<>();
+    private final Map<Map<Set<String>, Integer>, List<Subject>> byPartsOfSubject = new HashMap<>();
+    private final Set<ConnectionType> mappingTypes;
 
-    /** One configured user, ready to be checked and let in. */
-    record User(String name, UserIdentity identity, Password password, Set<ConnectionType> connectionTypes) {
-        boolean allows(ConnectionType type) {
-            return connectionTypes.isEmpty() || connectionTypes.contains(type);
+    /** @param mappingTypes the kinds of connections whose ports look these users up by certificate */
+    UserTable(List<ConfiguredUser> users, Set<ConnectionType> mappingTypes) {
+        this.mappingTypes = mappingTypes;
+        for (ConfiguredUser user : users) {
+            (user.isNkey() ? byNkey : byName).put(user.name(), user);
+            DistinguishedName name = mappingTypes.isEmpty() ? null : DistinguishedName.parse(user.name());
+            if (name != null) {
+                byPartsOfSubject
+                        .computeIfAbsent(name.unordered(), parts -> new ArrayList<>())
+                        .add(new Subject(name, user));
+            }
         }
     }
 
@@ -51,29 +41,34 @@ final class UserTable {
     }
 
     @Nullable
-    User named(String name) {
+    ConfiguredUser named(String name) {
         return byName.get(name);
     }
 
     @Nullable
-    User withNkey(String nkey) {
+    ConfiguredUser withNkey(String nkey) {
         return byNkey.get(nkey);
+    }
+
+    /** Whether nothing but a certificate proves this user: it has no password, and some port would map a certificate to it. */
+    boolean isDefinedByCertificate(ConfiguredUser user) {
+        return user.password().isEmpty() && mappingTypes.stream().anyMatch(user::allows);
     }
 
     /** The first user that the certificate names and that may use this type of connection. */
     @Nullable
-    User of(X509Certificate certificate, ConnectionType type) {
+    ConfiguredUser of(X509Certificate certificate, ConnectionType type) {
         CertificateNames names = new CertificateNames(certificate);
-        User user = firstOf(names.alternativeNames(), type);
+        ConfiguredUser user = firstOf(names.alternativeNames(), type);
         if (user == null && names.subject() != null) {
             user = withSubject(names.subject(), type);
         }
         return user == null ? firstOf(names.subjectTexts(), type) : user;
     }
 
-    private @Nullable User firstOf(List<String> names, ConnectionType type) {
+    private @Nullable ConfiguredUser firstOf(List<String> names, ConnectionType type) {
         for (String name : names) {
-            User user = byName.get(name);
+            ConfiguredUser user = byName.get(name);
             if (user != null && user.allows(type)) {
                 return user;
             }
@@ -81,39 +76,16 @@ final class UserTable {
         return null;
     }
 
-    private @Nullable User withSubject(DistinguishedName subject, ConnectionType type) {
-        User reordered = null;
-        for (Map.Entry<User, DistinguishedName> entry : distinguishedNames.entrySet()) {
-            if (entry.getKey().allows(type)) {
-                if (entry.getValue().equals(subject)) {
-                    return entry.getKey();
+    private @Nullable ConfiguredUser withSubject(DistinguishedName subject, ConnectionType type) {
+        ConfiguredUser reordered = null;
+        for (Subject candidate : byPartsOfSubject.getOrDefault(subject.unordered(), List.of())) {
+            if (candidate.user().allows(type)) {
+                if (candidate.name().equals(subject)) {
+                    return candidate.user();
                 }
-                if (entry.getValue().hasSamePartsAs(subject)) {
-                    reordered = entry.getKey();
-                }
+                reordered = candidate.user();
             }
         }
         return reordered;
-    }
-
-    private void add(UserOptions options, String account, @Nullable PermissionOptions defaults) {
-        PermissionOptions granted = options.permissions() == null ? defaults : options.permissions();
-        Permissions permissions = granted == null ? null : permissions(granted, options);
-        UserIdentity identity =
-                UserIdentity.verified(options.identity(), account, permissions, options.nkey(), options.password());
-        if (options.proxyRequired()) {
-            identity = identity.needingProxy();
-        }
-        User user = new User(options.identity(), identity, new Password(options.password()), options.connectionTypes());
-        (options.nkey() == null ? byName : byNkey).put(options.identity(), user);
-    }
-
-    private static Permissions permissions(PermissionOptions granted, UserOptions user) {
-        try {
-            return Permissions.of(granted);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "invalid permissions for user \"" + user.identity() + "\": " + e.getMessage(), e);
-        }
     }
 }

@@ -106,8 +106,13 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
         link.attach(added);
     }
 
-    /** {@inheritDoc} The same goes for a socket without frames, and without TLS. */
     @Override
+    public void openWebSocket(@Nullable TlsInfo ofSocket) {
+        tls = ofSocket;
+        open();
+    }
+
+    /** Begins, with no TLS handshake to wait for. */
     public void open() {
         openBeforeTls(true);
         stayPlain();
@@ -199,6 +204,11 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
     @Override
     public @Nullable CloseReason closeReason() {
         return closeReason;
+    }
+
+    @Override
+    public boolean isLoggedIn() {
+        return !session.connectRequired();
     }
 
     /** What the TLS handshake agreed on; null without TLS. */

@@ -69,6 +69,11 @@ public final class RemoteInterest {
         clear(key -> key.queue() == null);
     }
 
+    /** Whether this is one of the subscriptions. */
+    public boolean has(InterestKey key) {
+        return subscriptions.containsKey(key);
+    }
+
     /** The number of subscriptions. */
     public int size() {
         return subscriptions.size();

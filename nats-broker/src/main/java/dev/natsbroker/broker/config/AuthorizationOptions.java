@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param operator accounts and users that come with signed tokens, instead of those that are configured
  * @param callout a service that decides who may connect; null for none
  * @param proxyRequired whether a trusted proxy has to vouch for who uses the single user or token
+ * @param required whether connections have to log in even if nobody is named who could, so that all are rejected
  */
 public record AuthorizationOptions(
         @Nullable String user,
@@ -28,11 +29,38 @@ public record AuthorizationOptions(
         @Nullable String noAuthUser,
         OperatorOptions operator,
         @Nullable CalloutOptions callout,
-        boolean proxyRequired) {
+        boolean proxyRequired,
+        boolean required) {
 
     /** Checks the ranges and copies the collections. */
     public AuthorizationOptions {
         users = List.copyOf(users);
+    }
+
+    /** Open to everybody unless somebody is named. */
+    public AuthorizationOptions(
+            @Nullable String user,
+            @Nullable String password,
+            @Nullable String token,
+            @Nullable Duration timeout,
+            List<UserOptions> users,
+            @Nullable PermissionOptions defaultPermissions,
+            @Nullable String noAuthUser,
+            OperatorOptions operator,
+            @Nullable CalloutOptions callout,
+            boolean proxyRequired) {
+        this(
+                user,
+                password,
+                token,
+                timeout,
+                users,
+                defaultPermissions,
+                noAuthUser,
+                operator,
+                callout,
+                proxyRequired,
+                false);
     }
 
     /** Without operator mode and without a service that decides. */
@@ -70,6 +98,7 @@ public record AuthorizationOptions(
         builder.operator = operator;
         builder.callout = callout;
         builder.proxyRequired = proxyRequired;
+        builder.required = required;
         return builder;
     }
 
@@ -92,6 +121,7 @@ public record AuthorizationOptions(
         private OperatorOptions operator = OperatorOptions.NONE;
         private @Nullable CalloutOptions callout;
         private boolean proxyRequired;
+        private boolean required;
 
         private Builder() {}
 
@@ -145,6 +175,11 @@ public record AuthorizationOptions(
             return this;
         }
 
+        public Builder required(boolean required) {
+            this.required = required;
+            return this;
+        }
+
         /** The record; throws {@link IllegalArgumentException} for a value out of range. */
         public AuthorizationOptions build() {
             return new AuthorizationOptions(
@@ -157,7 +192,8 @@ public record AuthorizationOptions(
                     noAuthUser,
                     operator,
                     callout,
-                    proxyRequired);
+                    proxyRequired,
+                    required);
         }
     }
 }

@@ -28,7 +28,7 @@ final class AuthorizationReader {
     AuthorizationOptions read(ConfigValue block) {
         Draft draft = new Draft();
         block.map().forEach((key, value) -> field(draft, key, value));
-        AuthorizationOptions authorization = draft.options.build();
+        AuthorizationOptions authorization = LoginKeys.close(block, draft.options);
         names.addAuthorization(block, authorization, draft.usersGiven);
         return authorization;
     }

@@ -186,6 +186,11 @@ public record BrokerOptions(
         return noSystemAccount ? null : DEFAULT_SYSTEM_ACCOUNT;
     }
 
+    /** Whether the system account is defined, and no other. */
+    public boolean hasOnlySystemAccount() {
+        return accounts.size() == 1 && accounts.containsKey(effectiveSystemAccount());
+    }
+
     /**
      * What an account may use of JetStream; null if it has none.
      *

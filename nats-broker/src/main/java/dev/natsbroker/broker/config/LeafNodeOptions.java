@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param reconnect the pause before a lost server is connected to again
  * @param minVersion the oldest version of a server that may connect; null for all
  * @param remotes the servers that this one connects to
+ * @param account the account of leaf nodes where nobody has to log in; null for the default account
+ * @param authRequired whether leaf nodes have to log in even where clients need not
  */
 public record LeafNodeOptions(
         String host,
@@ -34,7 +36,9 @@ public record LeafNodeOptions(
         boolean isolates,
         Duration reconnect,
         @Nullable String minVersion,
-        List<LeafRemoteOptions> remotes) {
+        List<LeafRemoteOptions> remotes,
+        @Nullable String account,
+        boolean authRequired) {
 
     /** The port unless another one is named. */
     public static final int DEFAULT_PORT = 7422;
@@ -52,6 +56,35 @@ public record LeafNodeOptions(
         remotes = List.copyOf(remotes);
     }
 
+    /** Leaf nodes that do not log in get the default account. */
+    public LeafNodeOptions(
+            String host,
+            int port,
+            @Nullable String advertise,
+            boolean noAdvertise,
+            List<LeafUser> users,
+            @Nullable Duration authTimeout,
+            @Nullable TlsOptions tls,
+            boolean isolates,
+            Duration reconnect,
+            @Nullable String minVersion,
+            List<LeafRemoteOptions> remotes) {
+        this(
+                host,
+                port,
+                advertise,
+                noAdvertise,
+                users,
+                authTimeout,
+                tls,
+                isolates,
+                reconnect,
+                minVersion,
+                remotes,
+                null,
+                false);
+    }
+
     /** The values that hold when nothing is configured. */
     public static LeafNodeOptions defaults() {
         return builder().build();
@@ -67,7 +100,12 @@ public record LeafNodeOptions(
         return port != 0 || !remotes.isEmpty();
     }
 
-    /** The options of the server as they hold for those who sign in as leaf nodes: with the users that are configured here, if any. */
+    /**
+     * The options of the server with the TLS of this port, and with the users that are configured here, if any.
+     *
+     * @deprecated the broker derives the rules of each port itself; these options do not say who gets in
+     */
+    @Deprecated(since = "0.3.0")
     public BrokerOptions applyTo(BrokerOptions server) {
         BrokerOptionsBuilder applied = server.toBuilder().tls(tls).allowNonTls(false);
         if (users.isEmpty()) {
@@ -105,6 +143,8 @@ public record LeafNodeOptions(
         builder.reconnect = reconnect;
         builder.minVersion = minVersion;
         builder.remotes = remotes;
+        builder.account = account;
+        builder.authRequired = authRequired;
         return builder;
     }
 
@@ -121,6 +161,8 @@ public record LeafNodeOptions(
         private Duration reconnect = Duration.ofSeconds(1);
         private @Nullable String minVersion;
         private List<LeafRemoteOptions> remotes = List.of();
+        private @Nullable String account;
+        private boolean authRequired;
 
         private Builder() {}
 
@@ -179,6 +221,16 @@ public record LeafNodeOptions(
             return this;
         }
 
+        public Builder account(@Nullable String account) {
+            this.account = account;
+            return this;
+        }
+
+        public Builder authRequired(boolean authRequired) {
+            this.authRequired = authRequired;
+            return this;
+        }
+
         /** The record; throws {@link IllegalArgumentException} for a value out of range. */
         public LeafNodeOptions build() {
             return new LeafNodeOptions(
@@ -192,7 +244,9 @@ public record LeafNodeOptions(
                     isolates,
                     reconnect,
                     minVersion,
-                    remotes);
+                    remotes,
+                    account,
+                    authRequired);
         }
     }
 }

@@ -6,7 +6,6 @@ import dev.natsbroker.broker.config.value.ConfigScalars;
 import dev.natsbroker.broker.config.value.ConfigScalars.HostPort;
 import dev.natsbroker.broker.config.value.NkeyText;
 import dev.natsbroker.broker.config.value.Problems;
-import dev.natsbroker.broker.config.value.UnsupportedParts;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,6 +23,7 @@ final class LeafNodesReader {
     private final PermissionsReader permissions;
     private final TlsReader tls;
     private final LeafRemoteReader remotes;
+    private boolean hasSingleSecret;
 
     LeafNodesReader(Problems problems, PermissionsReader permissions, TlsReader tls) {
         this.problems = problems;
@@ -41,10 +41,20 @@ final class LeafNodesReader {
         LeafNodeOptions.Builder options = LeafNodeOptions.builder();
         fields.forEach((key, value) -> problems.guard(() -> field(options, key, value)));
         try {
-            return options.build();
+            return hasSingleSecret ? withoutMapping(options.build()) : options.build();
         } catch (IllegalArgumentException e) {
             throw block.error(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** As with nats-server, certificates are mapped to a list of users. A single user is known by its secret, and its certificate is only verified. */
+    private static LeafNodeOptions withoutMapping(LeafNodeOptions options) {
+        TlsOptions tls = options.tls();
+        return tls == null || !tls.verifyAndMap()
+                ? options
+                : options.toBuilder()
+                        .tls(tls.toBuilder().verify(true).verifyAndMap(false).build())
+                        .build();
     }
 
     private void field(LeafNodeOptions.Builder options, String key, ConfigValue value) {
@@ -96,8 +106,28 @@ final class LeafNodesReader {
         }
         if (single.isGiven()) {
             users.add(single.user(block));
+            hasSingleSecret = single.password != null;
+        } else {
+            options.account(single.account);
         }
-        options.users(users);
+        if (single.proxyRequired && users.isEmpty()) {
+            throw block.error(
+                    "proxy_required needs a user or users beside it; or set it for the users of the accounts");
+        }
+        options.users(
+                        single.proxyRequired
+                                ? users.stream()
+                                        .map(LeafNodesReader::requiringProxy)
+                                        .toList()
+                                : users)
+                .authRequired(users.isEmpty() && LoginKeys.requireLogin(block));
+    }
+
+    private static LeafUser requiringProxy(LeafUser leaf) {
+        UserOptions user = leaf.user();
+        return new LeafUser(
+                new UserOptions(user.user(), user.password(), user.nkey(), user.permissions(), Set.of(), true),
+                leaf.account());
     }
 
     private void users(ConfigValue list, List<LeafUser> users) {
@@ -121,7 +151,7 @@ final class LeafNodesReader {
             case "nkey" -> draft.nkey = emptyToNull(value.string());
             case "account" -> draft.account = emptyToNull(value.string());
             case "permissions" -> draft.permissions = permissions.read(value);
-            case "proxy_required" -> UnsupportedParts.requireOff(key, value, "leaf nodes come without proxies");
+            case "proxy_required" -> draft.proxyRequired = value.bool();
             default -> problems.unknownField(key, value);
         }
     }
@@ -137,6 +167,7 @@ final class LeafNodesReader {
         private @Nullable String nkey;
         private @Nullable String account;
         private @Nullable PermissionOptions permissions;
+        private boolean proxyRequired;
 
         private boolean isGiven() {
             return user != null || nkey != null;
@@ -147,7 +178,8 @@ final class LeafNodesReader {
                 throw block.error("Not a valid public nkey for a user");
             }
             try {
-                return new LeafUser(new UserOptions(user, password, nkey, permissions, Set.of()), account);
+                return new LeafUser(
+                        new UserOptions(user, password, nkey, permissions, Set.of(), proxyRequired), account);
             } catch (IllegalArgumentException e) {
                 throw block.error("leafnode authorization: " + e.getMessage());
             }

@@ -27,6 +27,7 @@ final class OptionsCheck {
         unsupported();
         limits();
         logins();
+        new LoginCheck(options).requireValid();
         options.allUsers().forEach(this::permissions);
         new SharingCheck(options.accounts()).requireValid();
         requireNoAuthUser(options, options.authorization().noAuthUser());
@@ -49,6 +50,7 @@ final class OptionsCheck {
         if (hasPlainPassword()) {
             warnings.add("Plaintext passwords detected, use nkeys or bcrypt");
         }
+        warnings.addAll(new LoginCheck(options).warnings());
         if (options.jetStream().enabled() && options.jetStream().storeDirectory() == null) {
             warnings.add("Temporary storage directory used, data could be lost on system reboot");
         }

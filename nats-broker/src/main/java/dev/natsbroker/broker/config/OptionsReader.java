@@ -18,6 +18,7 @@ final class OptionsReader {
     private final Problems problems = new Problems();
     private final Keys keys = new Keys();
     private final OperatorReader operator;
+    private boolean hasAuthorizationBlock;
     private StaplingMode stapling = StaplingMode.OFF;
 
     OptionsReader(ConfigDocument document, BrokerOptions base, ConfigFiles files, MappingCheck mappingCheck) {
@@ -60,6 +61,7 @@ final class OptionsReader {
 
     /** Takes a block over in place of what was there, but for the user without credentials, who has a key of its own. */
     private void authorization(AuthorizationOptions block) {
+        hasAuthorizationBlock = true;
         options.authorization(
                 before -> block.toBuilder().noAuthUser(before.build().noAuthUser()));
     }
@@ -100,10 +102,21 @@ final class OptionsReader {
         try {
             List<String> notes = new ArrayList<>(document.notes());
             notes.addAll(problems.notes());
-            return new LoadedConfig(StaplingReader.apply(stapling, options.build()), problems.warnings(), notes, empty);
+            return new LoadedConfig(StaplingReader.apply(stapling, build()), problems.warnings(), notes, empty);
         } catch (IllegalArgumentException e) {
             throw new ConfigException(document.file() + ": " + e.getMessage());
         }
+    }
+
+    /** Beside the system account alone, any {@code authorization} block keeps anonymous clients out, as with nats-server. */
+    private BrokerOptions build() {
+        BrokerOptions built = options.build();
+        return hasAuthorizationBlock
+                        && built.hasOnlySystemAccount()
+                        && built.authorization().equals(AuthorizationOptions.defaults())
+                ? options.authorization(authorization -> authorization.required(true))
+                        .build()
+                : built;
     }
 
     /** This key, unlike the others, only counts in lower case. */

@@ -119,12 +119,15 @@ public record WebSocketOptions(
                 .allowNonTls(false)
                 .timing(timing -> timing.pingInterval(
                         Objects.requireNonNullElse(pingInterval, server.timing().pingInterval())))
-                .authorization(ofServer -> replaces
-                        ? ofServer.user(authorization.user())
+                .authorization(ofServer -> {
+                    if (replaces) {
+                        ofServer.user(authorization.user())
                                 .password(authorization.password())
                                 .token(authorization.token())
-                                .noAuthUser(authorization.noAuthUser())
-                        : ofServer)
+                                .noAuthUser(authorization.noAuthUser());
+                    }
+                    return ofServer.required(server.authorization().required() || authorization.required());
+                })
                 .build();
     }
 

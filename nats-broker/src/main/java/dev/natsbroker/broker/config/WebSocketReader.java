@@ -63,8 +63,10 @@ final class WebSocketReader {
     /** Fields that say who may connect. */
     private void login(Draft draft, String key, ConfigValue value) {
         switch (key.toLowerCase(Locale.ROOT)) {
-            case "authorization", "authentication" ->
+            case "authorization", "authentication" -> {
                 value.map().forEach((name, field) -> problems.guard(() -> authorization(draft, name, field)));
+                draft.authorization = LoginKeys.close(value, draft.authorization).toBuilder();
+            }
             case "no_auth_user" -> draft.authorization.noAuthUser(emptyToNull(value.string()));
             case "user_cookie" -> draft.userCookie = emptyToNull(value.string());
             case "pass_cookie" -> draft.passwordCookie = emptyToNull(value.string());
@@ -130,7 +132,7 @@ final class WebSocketReader {
     /** The block while it is read. */
     private static final class Draft {
         private final WebSocketOptions.Builder options = WebSocketOptions.builder();
-        private final AuthorizationOptions.Builder authorization = AuthorizationOptions.builder();
+        private AuthorizationOptions.Builder authorization = AuthorizationOptions.builder();
         private @Nullable String userCookie;
         private @Nullable String passwordCookie;
         private @Nullable String tokenCookie;

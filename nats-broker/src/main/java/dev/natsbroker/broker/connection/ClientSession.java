@@ -38,6 +38,7 @@ final class ClientSession implements ClientOperations {
     private boolean headers;
     private boolean verbose = true;
     private boolean connected;
+    private boolean connecting;
     /** Whether a PING came after CONNECT: the first one is answered with INFO as well, if the client understands that. */
     private boolean pinged;
 
@@ -63,7 +64,7 @@ final class ClientSession implements ClientOperations {
 
     /** Sends INFO unless it is held back for a TLS handshake, and turns the client away if the server is full. */
     void greet(boolean admitted, boolean withInfo) {
-        login.begin();
+        login.prepareNonce();
         if (withInfo) {
             sendInfo(settings.info(), null);
         }
@@ -80,7 +81,7 @@ final class ClientSession implements ClientOperations {
 
     /** It is settled whether the connection is encrypted: the client's time runs from now on. */
     void begin() {
-        login.startTimeout();
+        login.begin();
         liveness.start();
     }
 
@@ -89,7 +90,7 @@ final class ClientSession implements ClientOperations {
                 connection.id(),
                 connection.settledIp(),
                 login.nonce(),
-                connectInfo == null && settings.authenticator().hidesAuthRequired(),
+                connectInfo == null && login.requirements().hidesAuthRequired(),
                 maxPayload,
                 connectInfo);
         connection.send(info.encode(personal));
@@ -133,22 +134,47 @@ final class ClientSession implements ClientOperations {
             onMalformed("CONNECT with options that are no valid JSON object");
             return;
         }
-        if (connected) {
-            subscriptions.removeAll();
+        if (connected || login.requirements().authRequired()) {
+            subscriptions.removeAll(); // they are of the user who the client was until now
         }
         connected = true;
+        connecting = true;
         options = connection.complete(merged);
         verbose = merged.verbose();
         liveness.connected();
-        login.decide(options);
+        login.logIn();
     }
 
-    /** The credentials of the last CONNECT are fine: looks at what else it asked for. */
-    void admitted(ConnectOptions merged) {
+    @Override
+    public void onMissingConnect() {
+        if (login.requirements().connectOptional()) {
+            login.logIn();
+        } else {
+            onViolation(ProtocolError.AUTHORIZATION_VIOLATION);
+        }
+    }
+
+    /** What the client has said in CONNECT. */
+    ConnectOptions options() {
+        return options;
+    }
+
+    /** Whether a CONNECT has come that is not answered yet. */
+    boolean isConnecting() {
+        return connecting;
+    }
+
+    /** The client is admitted: looks at what else its CONNECT asked for, if it has sent one. */
+    void admitted() {
+        maxPayload = login.maxPayload(settings.maxPayload());
+        if (!connecting) {
+            return;
+        }
+        connecting = false;
+        ConnectOptions merged = options;
         connection.identify(merged, login.accountName(), login.userName());
         headers = settings.headersSupported() && merged.headers();
         publisher.configure(merged, headers);
-        maxPayload = login.maxPayload(settings.maxPayload());
         if (merged.protocol() != 0 && merged.protocol() != 1) {
             fail(ProtocolError.INVALID_CLIENT_PROTOCOL);
         } else if (merged.noResponders() && !headers) {
@@ -362,7 +388,12 @@ final class ClientSession implements ClientOperations {
         settings = connection.settings();
         trace.settingsChanged();
         liveness.settingsChanged();
+        maxPayload = login.maxPayload(settings.maxPayload());
         login.settingsChanged();
+    }
+
+    /** The permissions or limits of the user, or of its account, may be others now. */
+    void rightsChanged() {
         maxPayload = login.maxPayload(settings.maxPayload());
         subscriptions.permissionsChanged();
         int max = login.maxSubscriptions();

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.connection;
 
-import dev.natsbroker.broker.auth.Authenticator;
 import dev.natsbroker.broker.link.LinkLimits;
 import dev.natsbroker.broker.protocol.ServerInfo;
 
@@ -26,5 +25,4 @@ public record ClientSettings(
         boolean trace,
         boolean traceHeaders,
         int maxTracedBytes,
-        ServerInfo info,
-        Authenticator authenticator) {}
+        ServerInfo info) {}

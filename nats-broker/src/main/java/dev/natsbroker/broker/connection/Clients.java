@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.connection;
 
 import dev.natsbroker.broker.account.Accounts;
+import dev.natsbroker.broker.auth.ConnectionAdmission;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.protocol.ClientDecoder;
 import dev.natsbroker.broker.protocol.CloseReason;
@@ -16,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,7 @@ public final class Clients {
 
     private static final int CLOSED_SUBSCRIPTIONS_MAX = 1_000;
 
+    private final Supplier<ConnectionAdmission> admission;
     private final Accounts accounts;
     private final ServerLog log;
     private final BrokerClock clock;
@@ -50,11 +53,13 @@ public final class Clients {
     /**
      * The clients of one broker.
      *
+     * @param admission decides who may connect; another one after each change
      * @param random a source that may be used from several threads
      * @param memory is notified when memory has ended
      */
     public Clients(
             ClientSettings settings,
+            Supplier<ConnectionAdmission> admission,
             Accounts accounts,
             ServerLog log,
             BrokerClock clock,
@@ -62,6 +67,7 @@ public final class Clients {
             MemoryWatch memory) {
         this.settings = settings;
         this.webSocketSettings = settings;
+        this.admission = admission;
         this.accounts = accounts;
         this.log = log;
         this.clock = clock;
@@ -166,6 +172,10 @@ public final class Clients {
     /** The number of one more connection, whatever it is for. */
     public long nextId() {
         return ids.getAndIncrement();
+    }
+
+    Supplier<ConnectionAdmission> admission() {
+        return admission;
     }
 
     Accounts accounts() {

@@ -3,9 +3,10 @@ package dev.natsbroker.broker.connection;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.auth.AuthResult;
 import dev.natsbroker.broker.auth.AuthResult.Refusal;
-import dev.natsbroker.broker.auth.Authenticator;
+import dev.natsbroker.broker.auth.Authentication;
 import dev.natsbroker.broker.auth.ClientDetails;
 import dev.natsbroker.broker.auth.Credentials;
+import dev.natsbroker.broker.auth.LoginRequirements;
 import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.auth.ResponsePermits;
 import dev.natsbroker.broker.auth.UserIdentity;
@@ -22,29 +23,25 @@ import dev.natsbroker.broker.routing.RouteCache;
 import dev.natsbroker.broker.runtime.Timers;
 import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who the client is: credentials, the account that it is bound to, and what it may do there. Owned by the connection's event
- * loop; a password check that takes long runs elsewhere while the connection waits.
+ * A client's side of its {@link Authentication}: the account that it is bound to, and what it may do there. Until it is admitted it is counted
+ * nowhere. Owned by the connection's event loop.
  */
-final class Login {
+final class Login implements Authentication.Peer {
     private static final int NONCE_BYTES = 11;
 
     private final ClientSession session;
     private final ClientConnection connection;
     private final Clients clients;
     private final LoopContext loop;
-    private Authenticator authenticator;
+    private final Authentication authentication;
     private @Nullable String nonce;
     private Timers.@Nullable Timer timeout;
-    private Timers.@Nullable Timer expiry;
     private Account account;
     private RouteCache routes;
-    private volatile @Nullable UserIdentity identity;
-    /** The name that a client gave which was turned away: monitoring shows who tried. */
+    /** The name that a client gave which was rejected: monitoring shows who tried. */
     private volatile @Nullable String refusedName;
 
     /** Read by publishers' threads as well, which have to see what a reload forbids. */
@@ -53,39 +50,28 @@ final class Login {
     private volatile @Nullable ResponsePermits responsePermits;
     private @Nullable PublishPermissionCache publishCache;
     private boolean bound;
-    private boolean deciding;
-    private boolean counted;
 
     Login(ClientSession session, ClientConnection connection, Clients clients, LoopContext loop) {
         this.session = session;
         this.connection = connection;
         this.clients = clients;
         this.loop = loop;
-        this.authenticator = connection.settings().authenticator();
+        this.authentication = new Authentication(this, clients.admission(), loop.timers(), clients.clock());
         this.account = clients.accounts().defaultAccount();
         this.routes = loop.router().cacheOf(account);
     }
 
-    /** Prepares what INFO says: the nonce, and whether the client is in without credentials. */
-    void begin() {
-        if (authenticator.nonceRequired()) {
+    /** What the client's port asks of it now. */
+    LoginRequirements requirements() {
+        return clients.admission().get().requirementsOf(connection.type());
+    }
+
+    /** Makes the nonce for INFO, if one is needed. */
+    void prepareNonce() {
+        if (requirements().nonceRequired()) {
             byte[] random = new byte[NONCE_BYTES];
             clients.random().nextBytes(random);
             nonce = Base64.getUrlEncoder().withoutPadding().encodeToString(random);
-        }
-        UserIdentity anonymous = authenticator.anonymousIdentity();
-        if (anonymous != null) {
-            bind(anonymous);
-        }
-    }
-
-    /** Starts the time that the client has to send its credentials. */
-    void startTimeout() {
-        if (!bound) {
-            timeout = loop.timers().after(connection.settings().authTimeoutNanos(), () -> {
-                session.fail(ProtocolError.AUTHENTICATION_TIMEOUT);
-                connection.flush();
-            });
         }
     }
 
@@ -94,45 +80,40 @@ final class Login {
         return nonce;
     }
 
+    /** Starts the time that the client has to log in; at an open port it is admitted at once. */
+    void begin() {
+        if (requirements().authRequired()) {
+            timeout = loop.timers().after(connection.settings().authTimeoutNanos(), () -> {
+                session.fail(ProtocolError.AUTHENTICATION_TIMEOUT);
+                connection.flush();
+            });
+        } else {
+            authentication.logIn();
+        }
+    }
+
     /** Whether the client may do more than CONNECT. */
     boolean isBound() {
         return bound;
     }
 
-    /** Whether a check is under way; nothing is decoded meanwhile. */
+    /** Whether a login is being decided; nothing is decoded meanwhile. */
     boolean isDeciding() {
-        return deciding;
+        return authentication.isLoggingIn();
     }
 
-    /** Checks the credentials of a CONNECT; the session goes on when the answer is there. */
-    void decide(ConnectOptions options) {
-        Credentials credentials = credentials(options);
-        if (options.accountGiven()) {
-            refusedName = credentials.displayName();
-            reject("authentication error - " + logUser(), Refusal.CREDENTIALS);
-            return;
+    /** Logs in with what the session has of CONNECT; that goes on when the answer is there. */
+    void logIn() {
+        if (session.options().accountGiven()) {
+            rejected(new AuthResult.Rejected("authentication error - " + logUser()));
+        } else {
+            authentication.logIn();
         }
-        CompletableFuture<AuthResult> answer =
-                authenticator.authenticate(credentials).toCompletableFuture();
-        if (answer.isDone() && !answer.isCompletedExceptionally()) {
-            decided(options, credentials, answer.join());
-            return;
-        }
-        deciding = true;
-        answer.whenComplete((result, failure) -> loop.tryExecute(() -> {
-            deciding = false;
-            if (!connection.isClosing()) {
-                decided(options, credentials, failure == null ? result : unanswered(failure));
-                connection.resumeDecoding();
-            }
-        }));
     }
 
-    private static AuthResult unanswered(Throwable failure) {
-        return new AuthResult.Rejected("authentication error - nobody could decide: " + failure);
-    }
-
-    private Credentials credentials(ConnectOptions options) {
+    @Override
+    public Credentials credentials() {
+        ConnectOptions options = session.options();
         TlsInfo tls = connection.tls();
         return new Credentials(
                 options.user(),
@@ -151,122 +132,104 @@ final class Login {
                         options.name(),
                         options.lang(),
                         options.version(),
-                        options.protocol()));
+                        options.protocol(),
+                        tls == null ? null : tls.details()));
     }
 
-    private void decided(ConnectOptions options, Credentials credentials, AuthResult result) {
-        if (result instanceof AuthResult.Accepted accepted) {
-            if (bind(accepted.identity())) {
-                session.admitted(options);
-            }
-        } else if (result instanceof AuthResult.Rejected rejected) {
-            refusedName = credentials.displayName();
-            tellService(rejected);
-            reject(rejected.reason(), rejected.refusal());
+    @Override
+    public void admitted(UserIdentity user) {
+        release();
+        Account target = clients.accounts().find(user.accountName());
+        if (target == null || !target.tryConnect()) {
+            session.fail(
+                    target == null ? ProtocolError.FAILED_ACCOUNT_REGISTRATION : ProtocolError.MAX_ACCOUNT_CONNECTIONS);
+            return;
         }
+        bound = true;
+        account = target;
+        routes = loop.router().cacheOf(target);
+        usePermissions(target.restrict(user.permissions()));
+        loop.timers().cancel(timeout);
+        session.admitted();
     }
 
-    private void tellService(AuthResult.Rejected rejected) {
-        String name = rejected.serviceAccount();
+    @Override
+    public void readmitted(UserIdentity user) {
+        applyRights(user);
+    }
+
+    /** Requests that the client may answer are only forgotten if its permissions have changed. */
+    private void applyRights(UserIdentity user) {
+        Permissions granted = account.restrict(user.permissions());
+        if (!Permissions.areSame(granted, permissions)) {
+            usePermissions(granted);
+        }
+        session.rightsChanged();
+    }
+
+    private void usePermissions(@Nullable Permissions granted) {
+        permissions = granted;
+        publishCache = granted == null ? null : new PublishPermissionCache(granted);
+        responsePermits = ResponsePermits.of(granted, clients.clock());
+    }
+
+    @Override
+    public void rejected(AuthResult.Rejected rejection) {
+        if (!bound || session.isConnecting()) {
+            refusedName = credentials().displayName();
+        }
+        tellService(rejection);
+        Refusal refusal = rejection.refusal();
+        if (refusal.error() == ProtocolError.AUTHORIZATION_VIOLATION) {
+            clients.log().error(connection.label() + rejection.reason());
+        }
+        session.fail(refusal.error(), refusal.closeReason());
+    }
+
+    private void tellService(AuthResult.Rejected rejection) {
+        String name = rejection.serviceAccount();
         Account asked = name == null ? null : clients.accounts().find(name);
         if (asked != null) {
             ClosedClient client = new ClosedClient(
                     connection.snapshot(false),
                     CloseReason.AUTHENTICATION_FAILURE,
                     clients.clock().now());
-            clients.watcher().refusedByService(client, asked, rejected.reason());
+            clients.watcher().refusedByService(client, asked, rejection.reason());
         }
     }
 
-    private void reject(String reason, Refusal refusal) {
-        switch (refusal) {
-            case REVOKED -> session.fail(ProtocolError.AUTHENTICATION_REVOKED);
-            case ACCOUNT_ENDED -> session.fail(ProtocolError.ACCOUNT_EXPIRED);
-            case CREDENTIALS -> violation(reason, CloseReason.AUTHENTICATION_FAILURE);
-            case PROXY_NOT_TRUSTED -> violation(reason, CloseReason.PROXY_NOT_TRUSTED);
-            case PROXY_REQUIRED -> violation(reason, CloseReason.PROXY_REQUIRED);
+    @Override
+    public void resume() {
+        if (session.isDecoding()) {
+            connection.resumeDecoding();
         }
+        connection.flush();
     }
 
-    private void violation(String reason, CloseReason closeReason) {
-        clients.log().error(connection.label() + reason);
-        session.fail(ProtocolError.AUTHORIZATION_VIOLATION, closeReason);
-    }
-
-    private boolean bind(UserIdentity user) {
-        release();
-        Account target = clients.accounts().require(user.accountName());
-        if (!target.tryConnect()) {
-            session.fail(ProtocolError.MAX_ACCOUNT_CONNECTIONS);
-            return false;
-        }
-        counted = true;
-        account = target;
-        routes = loop.router().cacheOf(target);
-        identity = user;
-        usePermissions(user.permissions());
-        bound = true;
-        loop.timers().cancel(timeout);
-        awaitExpiry();
-        return true;
-    }
-
-    /** Ends the session on the date that the user's credentials name, if they name one. */
-    private void awaitExpiry() {
-        loop.timers().cancel(expiry);
-        long expires = TimeUnit.SECONDS.toNanos(userLimits().expiresSeconds());
-        if (expires != 0 && !connection.isClosing()) {
-            expiry = loop.timers().towards(expires, () -> {
-                if (clients.clock().epochNanos() < expires) {
-                    awaitExpiry();
-                } else {
-                    session.fail(
-                            userLimits().endsWithAccount()
-                                    ? ProtocolError.ACCOUNT_EXPIRED
-                                    : ProtocolError.AUTHENTICATION_EXPIRED);
-                    connection.flush();
-                }
-            });
-        }
-    }
-
-    private void usePermissions(@Nullable Permissions ofUser) {
-        Permissions granted = account.restrict(ofUser);
-        permissions = granted;
-        publishCache = granted == null ? null : new PublishPermissionCache(granted);
-        responsePermits = granted == null || granted.responses() == null
-                ? null
-                : new ResponsePermits(granted.responses(), clients.clock()::nanoTime);
+    @Override
+    public void onLoop(Runnable task) {
+        loop.tryExecute(task);
     }
 
     private void release() {
-        if (counted) {
-            counted = false;
+        if (bound) {
+            bound = false;
             account.disconnect();
         }
     }
 
     void end() {
         loop.timers().cancel(timeout);
-        loop.timers().cancel(expiry);
+        authentication.end();
         release();
     }
 
-    /** The configuration was reloaded: a user that is gone or changed is turned away, changed permissions are taken over. */
+    /** The configuration or an account has changed: a user that is gone is rejected, other rights are taken over. */
     void settingsChanged() {
-        authenticator = connection.settings().authenticator();
-        UserIdentity known = identity;
-        if (!bound || known == null) {
-            return;
-        }
-        UserIdentity now = authenticator.find(known);
-        if (now == null) {
-            reject("authentication no longer valid - " + logUser(), authenticator.refusalOf(known));
-            connection.flush();
-        } else {
-            identity = now;
-            usePermissions(now.permissions());
-            awaitExpiry();
+        authentication.refresh();
+        UserIdentity user = authentication.identity();
+        if (bound && user != null) {
+            applyRights(user); // the limits of the account are not part of the identity
         }
     }
 
@@ -300,7 +263,7 @@ final class Login {
     }
 
     UserLimits userLimits() {
-        UserIdentity known = identity;
+        UserIdentity known = authentication.identity();
         return known == null ? UserLimits.NONE : known.limits();
     }
 
@@ -332,7 +295,7 @@ final class Login {
     /** The name that monitoring shows, or null. */
     @Nullable
     String userName() {
-        UserIdentity known = identity;
+        UserIdentity known = authentication.identity();
         String refused = refusedName;
         return refused != null || known == null ? refused : known.name();
     }
@@ -340,14 +303,14 @@ final class Login {
     /** The public key of the proxy that vouched for the client, or null. */
     @Nullable
     String proxy() {
-        UserIdentity known = identity;
+        UserIdentity known = authentication.identity();
         return known == null ? null : known.proxy();
     }
 
     /** What the user's token says; null outside of operator mode. */
     @Nullable
     SignedUser signed() {
-        UserIdentity known = identity;
+        UserIdentity known = authentication.identity();
         return known == null ? null : known.signed();
     }
 
@@ -357,7 +320,7 @@ final class Login {
 
     /** The user as log lines name it. */
     String logUser() {
-        UserIdentity known = identity;
-        return known == null || known.name() == null ? "User \"N/A\"" : known.logName();
+        UserIdentity known = authentication.identity();
+        return known == null ? "User \"N/A\"" : known.logName();
     }
 }

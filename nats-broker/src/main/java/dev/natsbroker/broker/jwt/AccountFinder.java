@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.jwt;
 
-import dev.natsbroker.broker.auth.Authenticator;
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.config.ResolverLimits;
 import dev.natsbroker.broker.runtime.BrokerClock;
@@ -32,7 +31,7 @@ public final class AccountFinder {
     private static final int ACCOUNTS_OF_A_SEARCH_MAX = 100;
 
     /** How found accounts are put in force. */
-    private record Renewal(Executor worker, Runnable renew, Supplier<Authenticator> inForce) {}
+    private record Renewal(Executor worker, Runnable renew, Supplier<TokenAuthenticator> inForce) {}
 
     private final AccountSource source;
     private final @Nullable AccountCache cache;
@@ -88,7 +87,7 @@ public final class AccountFinder {
      * @param renew has the server read its accounts again
      * @param inForce what decides about logins now
      */
-    public void connect(Executor worker, Runnable renew, Supplier<Authenticator> inForce) {
+    public void connect(Executor worker, Runnable renew, Supplier<TokenAuthenticator> inForce) {
         renewal = new Renewal(worker, renew, inForce);
     }
 
@@ -119,10 +118,7 @@ public final class AccountFinder {
 
     /** A server that lags behind must not take a revocation back. */
     private void takeIfNewer(String account, String text, Renewal ready) {
-        if (!(ready.inForce().get() instanceof TokenAuthenticator present)) {
-            return;
-        }
-        Token offered = usable(account, text, present.mode());
+        Token offered = usable(account, text, ready.inForce().get().mode());
         String before = found.get(account);
         if (offered == null
                 || before == null
@@ -171,10 +167,8 @@ public final class AccountFinder {
     /** Looks up an account that nobody has logged in to here, unless it is known. */
     public void find(String account) {
         Renewal ready = renewal;
-        if (ready != null
-                && ready.inForce().get() instanceof TokenAuthenticator present
-                && !present.knowsAccount(account)) {
-            find(account, present);
+        if (ready != null && !ready.inForce().get().knowsAccount(account)) {
+            find(account, ready.inForce().get());
         }
     }
 
@@ -230,8 +224,7 @@ public final class AccountFinder {
     }
 
     private static boolean isInForce(String account, Renewal ready) {
-        return ready.inForce().get() instanceof TokenAuthenticator present
-                && present.mode().accounts().containsKey(account);
+        return ready.inForce().get().mode().accounts().containsKey(account);
     }
 
     /** Forgets accounts: their users have to leave, and the next login looks them up again. */
@@ -250,11 +243,10 @@ public final class AccountFinder {
         try {
             if (kept != null) {
                 kept.merge(tokens.values(), asking.mode().trusted());
-            } else if (!(ready.inForce().get() instanceof TokenAuthenticator present
-                    && present.knowsAccount(account))) {
+            } else if (!ready.inForce().get().knowsAccount(account)) {
                 ready.renew().run();
             }
-            return ready.inForce().get() instanceof TokenAuthenticator renewed ? renewed : asking;
+            return ready.inForce().get();
         } catch (RuntimeException e) { // whatever it is, clients wait for an answer
             found.keySet().removeAll(accounts);
             log.warn("The server cannot work with the accounts " + accounts + ": " + e.getMessage());

@@ -2,103 +2,107 @@ package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.auth.AuthResult;
 import dev.natsbroker.broker.auth.Authenticator;
+import dev.natsbroker.broker.auth.Claim;
+import dev.natsbroker.broker.auth.ConfiguredAuthenticator;
 import dev.natsbroker.broker.auth.Credentials;
+import dev.natsbroker.broker.auth.LoginRequirements;
 import dev.natsbroker.broker.auth.Permissions;
+import dev.natsbroker.broker.auth.Proof;
 import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.CalloutOptions;
 import dev.natsbroker.broker.config.PermissionOptions;
-import dev.natsbroker.broker.config.TlsOptions;
-import java.time.Instant;
+import dev.natsbroker.broker.message.SignedUser;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
-/** Asks the configured service about each client, but for those who log in as configured. Immutable. */
+/** Asks the configured auth callout about each peer of a port, but for those who log in as configured. Thread-safe. */
 public final class CalloutAuthenticator implements Authenticator {
-    /** What stands in the place of a password for users whom the service has let in. */
-    private static final String DECIDED_BY_SERVICE = "decided by the service";
-
-    private final Authenticator configured;
+    private final ConfiguredAuthenticator configured;
     private final BrokerOptions options;
     private final CalloutOptions callout;
     private final CalloutServer server;
     private final Callouts callouts;
-    private final boolean mapsCertificates;
+    private final CalloutQueue afterReload = new CalloutQueue();
 
-    /** @param configured decides about the users who log in as configured */
+    /** @param configured knows the users of the port */
     public CalloutAuthenticator(
-            Authenticator configured, BrokerOptions options, CalloutOptions callout, CalloutServer server) {
+            ConfiguredAuthenticator configured, BrokerOptions options, CalloutOptions callout, CalloutServer server) {
         this.configured = configured;
         this.options = options;
         this.callout = callout;
         this.server = server;
         this.callouts = new Callouts(server, options);
-        TlsOptions tls = options.tls();
-        this.mapsCertificates = tls != null && tls.verifyAndMap();
     }
 
     @Override
-    public boolean authRequired() {
-        return true;
-    }
-
-    @Override
-    public boolean nonceRequired() {
-        return configured.nonceRequired();
-    }
-
-    @Override
-    public boolean hidesAuthRequired() {
-        return false;
-    }
-
-    @Override
-    public @Nullable String xkey() {
-        return callout.xkey() == null ? null : server.xkey().publicKey();
-    }
-
-    @Override
-    public @Nullable UserIdentity anonymousIdentity() {
-        return null;
+    public LoginRequirements requirements() {
+        return configured
+                .requirements()
+                .withCallout(callout.xkey() == null ? null : server.xkey().publicKey());
     }
 
     @Override
     public CompletionStage<AuthResult> authenticate(Credentials credentials) {
-        String claimed = credentials.displayName();
-        boolean claimsException = claimed != null && callout.users().contains(claimed);
-        if (!claimsException && !mapsCertificates && callout.allowedAccounts().isEmpty()) {
-            return ask(credentials); // what is configured does not matter
+        return CompletableFuture.supplyAsync(() -> decide(configured.claim(credentials)), server.slow())
+                .thenCompose(Function.identity());
+    }
+
+    private CompletionStage<AuthResult> decide(Claim claim) {
+        if (isOfService(claim)) {
+            return CompletableFuture.completedFuture(limited(claim.check()));
         }
-        return configured.authenticate(credentials).thenCompose(result -> {
-            if (!(result instanceof AuthResult.Accepted accepted)) {
-                return claimsException ? CompletableFuture.completedFuture(result) : ask(credentials);
-            }
-            // With verify_and_map it is the certificate that names the user, whatever the client says.
-            String user = accepted.identity().name();
-            return user != null && callout.users().contains(user) || !isDelegated(accepted.identity())
-                    ? CompletableFuture.completedFuture(new AuthResult.Accepted(limited(accepted.identity())))
-                    : ask(mapsCertificates ? credentials.as(user) : credentials);
-        });
+        if (!isDelegated(claim) && claim.check() instanceof AuthResult.Accepted accepted) {
+            return CompletableFuture.completedFuture(limited(accepted));
+        }
+        return ask(claim);
     }
 
-    /** Whether the service decides about the users of this account. */
-    private boolean isDelegated(UserIdentity configuredUser) {
-        String account = configuredUser.accountName();
-        return callout.allowedAccounts().isEmpty()
-                || account.equals(BrokerOptions.GLOBAL_ACCOUNT)
-                || callout.allowedAccounts().contains(account);
+    /** {@inheritDoc} The auth callout is asked again about those whom it has admitted; they stay until it answers. */
+    @Override
+    public CompletionStage<AuthResult> reauthenticate(Credentials credentials, UserIdentity known) {
+        Claim claim = configured.claim(credentials);
+        if (known.proof() instanceof Proof.Callout && isKnown(known.accountName())) {
+            return afterReload.add(() -> ask(claim));
+        }
+        return CompletableFuture.completedFuture(
+                isOfService(claim) || !isDelegated(claim)
+                        ? limited(claim.checkAgainst(known.proof()))
+                        : new AuthResult.Rejected("authentication error - the auth callout has not admitted it"));
     }
 
-    private CompletionStage<AuthResult> ask(Credentials credentials) {
+    /** Whether the claim is to one of {@code auth_users}. Where a rule has found a user, that counts, and not what the peer says. */
+    private boolean isOfService(Claim claim) {
+        UserIdentity user = claim.identity();
+        String name = user == null ? claim.credentials().displayName() : user.name();
+        return name != null && callout.users().contains(name);
+    }
+
+    /** Whether the auth callout decides although the user may be configured. {@code allowed_accounts} exempts no leaf node. */
+    private boolean isDelegated(Claim claim) {
+        UserIdentity user = claim.identity();
+        return user == null
+                || claim.credentials().isOfLeafNode()
+                || callout.allowedAccounts().isEmpty()
+                || user.accountName().equals(BrokerOptions.GLOBAL_ACCOUNT)
+                || callout.allowedAccounts().contains(user.accountName());
+    }
+
+    private CompletionStage<AuthResult> ask(Claim claim) {
         Callouts.Service service = new Callouts.Service(callout.account(), callout.issuer(), callout.xkey());
+        UserIdentity user = claim.identity();
+        boolean proxyRequired = user == null ? options.authorization().proxyRequired() : user.proxyRequired();
         return callouts.ask(
                 service,
-                credentials,
-                answer -> CompletableFuture.completedFuture(new AuthResult.Accepted(identity(answer))));
+                claim.credentials(),
+                null,
+                answer -> CompletableFuture.completedFuture(limited(new AuthResult.Accepted(
+                        identity(answer, claim.credentials()).requiringProxy(proxyRequired)))));
     }
 
-    private UserIdentity identity(Callouts.Answer answer) {
+    private UserIdentity identity(Callouts.Answer answer, Credentials credentials) {
         Token user = answer.user();
         if (!answer.isSealed() && !answer.envelope().issuer().equals(callout.issuer())) {
             throw new InvalidTokenException("the answer is not from the issuer");
@@ -109,38 +113,37 @@ public final class CalloutAuthenticator implements Authenticator {
         if (!user.nats().path("issuer_account").asString("").isEmpty()) {
             throw new InvalidTokenException("issuer_account belongs to operator mode");
         }
-        String account = user.audience().isEmpty() ? BrokerOptions.GLOBAL_ACCOUNT : user.audience();
+        String account = user.audience();
+        if (account.isEmpty()) {
+            throw new InvalidTokenException("the user names no account: set aud, to $G for the default account");
+        }
         if (!isKnown(account)) {
             throw new InvalidTokenException("there is no account " + account);
         }
         PermissionOptions permissions = TokenPermissions.read(user.nats());
-        Instant now = server.clock().now();
-        UserIdentity identity = limited(UserIdentity.ofToken(
-                user.name().isEmpty() ? user.subject() : user.name(),
-                account,
-                permissions == null ? null : Permissions.of(permissions),
-                DECIDED_BY_SERVICE,
-                TokenLimits.of(
-                        user.nats(), TokenLimits.end(user.expires(), UserTimes.endOfWindow(user.nats(), now)), 0)));
-        return TokenUsers.needsProxy(user.nats()) ? identity.needingProxy() : identity;
+        long end = TokenLimits.end(
+                user.expires(),
+                UserTimes.endOfWindow(user.nats(), server.clock().now()));
+        return UserIdentity.of(
+                        answer.nameOr(credentials),
+                        account,
+                        permissions == null ? null : Permissions.of(permissions),
+                        TokenLimits.of(user.nats(), end, 0),
+                        new Proof.Callout(answer.text()))
+                .signedAs(new SignedUser(null, account, "", account, List.of()))
+                .requiringProxy(TokenUsers.needsProxy(user.nats()));
     }
 
-    private UserIdentity limited(UserIdentity user) {
-        return user.accountName().equals(callout.account()) ? Callouts.withoutRequests(user) : user;
+    private AuthResult limited(AuthResult result) {
+        return result instanceof AuthResult.Accepted accepted
+                        && accepted.identity().accountName().equals(callout.account())
+                ? new AuthResult.Accepted(Callouts.withoutRequests(accepted.identity()))
+                : result;
     }
 
     private boolean isKnown(String account) {
         return account.equals(BrokerOptions.GLOBAL_ACCOUNT)
                 || options.accounts().containsKey(account)
                 || account.equals(options.effectiveSystemAccount());
-    }
-
-    @Override
-    public @Nullable UserIdentity find(UserIdentity known) {
-        if (DECIDED_BY_SERVICE.equals(known.secret())) {
-            return isKnown(known.accountName()) ? known : null;
-        }
-        UserIdentity present = configured.find(known);
-        return present == null ? null : limited(present);
     }
 }

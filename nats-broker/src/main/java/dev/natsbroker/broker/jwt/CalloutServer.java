@@ -4,7 +4,9 @@ import dev.natsbroker.broker.auth.CurveKey;
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a server needs to ask services about clients.
@@ -13,6 +15,7 @@ import java.util.random.RandomGenerator;
  * @param xkey its curve key, for services that want requests encrypted
  * @param name its name
  * @param version the nats-server version that it is compatible with
+ * @param cluster the name of its cluster; null if it stands alone
  * @param requests the way to the services
  * @param slow signs and checks signatures, which takes a part of a millisecond each
  */
@@ -21,6 +24,7 @@ public record CalloutServer(
         CurveKey xkey,
         String name,
         String version,
+        Supplier<@Nullable String> cluster,
         ServiceRequests requests,
         BrokerClock clock,
         RandomGenerator random,

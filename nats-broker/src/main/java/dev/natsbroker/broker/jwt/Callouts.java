@@ -47,7 +47,13 @@ final class Callouts {
      * @param text the token of that user
      * @param isSealed whether only the owner of the service's curve key can have sent it
      */
-    record Answer(Token envelope, Token user, String text, boolean isSealed) {}
+    record Answer(Token envelope, Token user, String text, boolean isSealed) {
+        /** The name that the service gives the user, or else the one that the peer has said. */
+        @Nullable
+        String nameOr(Credentials credentials) {
+            return user.name().isEmpty() ? credentials.displayName() : user.name();
+        }
+    }
 
     private final CalloutServer server;
     private final BrokerOptions options;
@@ -62,13 +68,17 @@ final class Callouts {
     /**
      * Asks about a client.
      *
+     * @param entry the user whose JWT it has shown; null outside of operator mode
      * @param accept decides whether the answer holds, or throws {@link InvalidTokenException}
      */
     CompletionStage<AuthResult> ask(
-            Service service, Credentials credentials, Function<Answer, CompletionStage<AuthResult>> accept) {
+            Service service,
+            Credentials credentials,
+            @Nullable UserIdentity entry,
+            Function<Answer, CompletionStage<AuthResult>> accept) {
         Executor slow = server.slow();
         String user = NKey.randomPublicKey(NKey.Type.USER, server.random());
-        return CompletableFuture.supplyAsync(() -> request(service, user, credentials), slow)
+        return CompletableFuture.supplyAsync(() -> request(service, user, credentials, entry), slow)
                 .thenCompose(request -> server.requests().ask(service.account(), SUBJECT, headers(service), request))
                 .thenComposeAsync(
                         answer -> {
@@ -87,17 +97,20 @@ final class Callouts {
                 "authentication error - auth callout: " + why, AuthResult.Refusal.CREDENTIALS, service.account());
     }
 
-    private byte[] request(Service service, String user, Credentials credentials) {
+    private byte[] request(Service service, String user, Credentials credentials, @Nullable UserIdentity entry) {
         long now = server.clock().now().getEpochSecond();
         LoginRequest request = new LoginRequest(
                 service.issuer(),
                 user,
                 credentials,
+                entry,
                 new LoginRequest.ServerDescription(
                         server.name(),
                         options.listen().host(),
                         server.key().publicKey(),
                         server.version(),
+                        server.cluster().get(),
+                        options.identity().tags(),
                         service.xkey() == null ? null : server.xkey().publicKey()),
                 now,
                 now + Math.max(1, options.authTimeout().toSeconds()));

@@ -2,7 +2,14 @@ package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.auth.ClientDetails;
 import dev.natsbroker.broker.auth.Credentials;
-import java.util.Locale;
+import dev.natsbroker.broker.auth.TlsDetails;
+import dev.natsbroker.broker.auth.UserIdentity;
+import dev.natsbroker.broker.config.ConnectionType;
+import dev.natsbroker.broker.message.SignedUser;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
+import java.util.Base64;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
@@ -12,16 +19,24 @@ import tools.jackson.core.JsonGenerator;
  * @param subject whom the request is about: the issuer of the answer
  * @param user a key made for this login, which the answer has to be about
  * @param credentials what the client has sent
+ * @param entry the user whose JWT it has shown; null outside of operator mode
  * @param server the server that asks
  * @param seconds the time now, since 1970
  * @param expires when the client will have given up
  */
 record LoginRequest(
-        String subject, String user, Credentials credentials, ServerDescription server, long seconds, long expires) {
+        String subject,
+        String user,
+        Credentials credentials,
+        @Nullable UserIdentity entry,
+        ServerDescription server,
+        long seconds,
+        long expires) {
     /**
      * A server, as the service sees it.
      *
      * @param version the nats-server version that it is compatible with
+     * @param cluster null if it stands alone
      * @param xkey its public curve key; null if nothing is encrypted
      */
     record ServerDescription(
@@ -29,9 +44,12 @@ record LoginRequest(
             String host,
             String id,
             String version,
+            @Nullable String cluster,
+            List<String> tags,
             @Nullable String xkey) {}
 
     private static final String AUDIENCE = "nats-authorization-request";
+    private static final Base64.Encoder PEM = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
     void write(JsonGenerator json) {
         json.writeStringProperty("aud", AUDIENCE);
@@ -44,11 +62,14 @@ record LoginRequest(
         json.writeStringProperty("host", server.host());
         json.writeStringProperty("id", server.id());
         json.writeStringProperty("version", server.version());
+        writeIfGiven(json, "cluster", server.cluster());
+        writeIfGiven(json, "tags", server.tags());
         writeIfGiven(json, "xkey", server.xkey());
         json.writeEndObject();
         json.writeStringProperty("user_nkey", user);
         writeClient(json);
         writeConnect(json);
+        writeTls(json);
         json.writeStringProperty("type", "authorization_request");
         json.writeNumberProperty("version", 2);
         json.writeEndObject();
@@ -59,18 +80,56 @@ record LoginRequest(
         json.writeObjectPropertyStart("client_info");
         json.writeStringProperty("host", client.address());
         json.writeNumberProperty("id", client.id());
-        writeIfGiven(json, "user", credentials.displayName());
+        writeIfGiven(json, "user", userName());
         writeIfGiven(json, "name", client.name());
-        json.writeStringProperty("kind", "Client");
-        json.writeStringProperty(
-                "type",
-                switch (credentials.type()) {
-                    case STANDARD -> "nats";
-                    case LEAFNODE_WS -> "leafnode";
-                    default -> credentials.type().name().toLowerCase(Locale.ROOT);
-                });
-        writeIfGiven(json, "nonce", credentials.nonce());
+        SignedUser signed = entry == null ? null : entry.signed();
+        if (signed != null) {
+            writeIfGiven(json, "tags", signed.tags());
+            writeIfGiven(json, "name_tag", signed.name());
+        }
+        if (credentials.isOfLeafNode()) {
+            json.writeStringProperty("kind", "Leafnode");
+        } else {
+            json.writeStringProperty("kind", "Client");
+            json.writeStringProperty("type", credentials.type() == ConnectionType.WEBSOCKET ? "websocket" : "nats");
+        }
+        if (credentials.sig() != null) {
+            writeIfGiven(json, "nonce", credentials.nonce());
+        }
         json.writeEndObject();
+    }
+
+    private @Nullable String userName() {
+        boolean isNamed = credentials.nkey() != null || credentials.user() != null;
+        return isNamed || entry == null ? credentials.displayName() : entry.name();
+    }
+
+    private void writeTls(JsonGenerator json) {
+        TlsDetails tls = credentials.client().tls();
+        if (tls == null) {
+            return;
+        }
+        json.writeObjectPropertyStart("client_tls");
+        json.writeStringProperty("version", tls.version().replace("TLSv", ""));
+        json.writeStringProperty("cipher", tls.cipherSuite());
+        List<X509Certificate> chain = tls.verifiedChain().get();
+        if (!chain.isEmpty()) {
+            json.writeArrayPropertyStart("verified_chains");
+            json.writeStartArray();
+            chain.forEach(certificate -> json.writeString(pem(certificate)));
+            json.writeEndArray();
+            json.writeEndArray();
+        }
+        json.writeEndObject();
+    }
+
+    private static String pem(X509Certificate certificate) {
+        try {
+            return "-----BEGIN CERTIFICATE-----\n" + PEM.encodeToString(certificate.getEncoded())
+                    + "\n-----END CERTIFICATE-----\n";
+        } catch (CertificateEncodingException e) {
+            throw new IllegalStateException("A verified certificate has no encoding", e);
+        }
     }
 
     private void writeConnect(JsonGenerator json) {
@@ -87,6 +146,14 @@ record LoginRequest(
         writeIfGiven(json, "version", client.version());
         json.writeNumberProperty("protocol", client.protocol());
         json.writeEndObject();
+    }
+
+    private static void writeIfGiven(JsonGenerator json, String name, List<String> values) {
+        if (!values.isEmpty()) {
+            json.writeArrayPropertyStart(name);
+            values.forEach(json::writeString);
+            json.writeEndArray();
+        }
     }
 
     private static void writeIfGiven(JsonGenerator json, String name, @Nullable String value) {

@@ -3,10 +3,12 @@ package dev.natsbroker.broker.jwt;
 import dev.natsbroker.broker.auth.AuthResult;
 import dev.natsbroker.broker.auth.Authenticator;
 import dev.natsbroker.broker.auth.Credentials;
-import dev.natsbroker.broker.auth.NKey;
+import dev.natsbroker.broker.auth.LoginRequirements;
+import dev.natsbroker.broker.auth.Proof;
 import dev.natsbroker.broker.auth.UserIdentity;
+import dev.natsbroker.broker.message.SignedUser;
 import dev.natsbroker.broker.runtime.BrokerClock;
-import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -58,28 +60,9 @@ public final class TokenAuthenticator implements Authenticator {
     }
 
     @Override
-    public boolean authRequired() {
-        return true;
-    }
-
-    @Override
-    public boolean nonceRequired() {
-        return true;
-    }
-
-    @Override
-    public boolean hidesAuthRequired() {
-        return false;
-    }
-
-    @Override
-    public @Nullable String xkey() {
-        return server == null ? null : server.xkey().publicKey();
-    }
-
-    @Override
-    public @Nullable UserIdentity anonymousIdentity() {
-        return null;
+    public LoginRequirements requirements() {
+        return new LoginRequirements(
+                true, true, false, false, server == null ? null : server.xkey().publicKey());
     }
 
     @Override
@@ -120,9 +103,9 @@ public final class TokenAuthenticator implements Authenticator {
 
     private CompletionStage<AuthResult> admit(Token user, String text, Credentials credentials) {
         TrustedAccount account = users.accountOf(user);
-        requireProof(user, account, credentials);
-        TokenUsers.requireAllowed(TokenUsers.claims(user, account), credentials);
-        UserIdentity identity = users.identity(user, account, text);
+        Proof.Jwt proof = new Proof.Jwt(text, credentials.isSignedBy(user.subject()));
+        requireProof(user, account, proof);
+        UserIdentity identity = users.identity(user, account, credentials, proof);
         if (finder != null) {
             finder.noteLogin(account);
         }
@@ -132,14 +115,16 @@ public final class TokenAuthenticator implements Authenticator {
                 : callouts.ask(
                         service,
                         credentials,
+                        identity,
                         answer -> whenAccountIsKnown(
                                 answer.user(),
-                                next -> CompletableFuture.completedFuture(
-                                        new AuthResult.Accepted(next.decided(answer, account, credentials)))));
+                                next -> CompletableFuture.completedFuture(new AuthResult.Accepted(
+                                        next.decided(answer, account, credentials, identity)))));
     }
 
-    /** Whom the service of {@code asked} has made of a client: a user of that account, or of one that it may send clients to. */
-    private UserIdentity decided(Callouts.Answer answer, TrustedAccount asked, Credentials credentials) {
+    /** Whom the service of {@code asked} has made of {@code entry}: a user of that account, or of one that it may send clients to. */
+    private UserIdentity decided(
+            Callouts.Answer answer, TrustedAccount asked, Credentials credentials, UserIdentity entry) {
         if (!answer.isSealed() && !asked.owns(answer.envelope().issuer())) {
             throw new InvalidTokenException("the answer is not from the account");
         }
@@ -148,59 +133,53 @@ public final class TokenAuthenticator implements Authenticator {
         if (!account.key().equals(asked.key()) && !asked.maySendTo(account.key())) {
             throw new InvalidTokenException("the account may not send clients to " + account.key());
         }
-        TokenUsers.requireAllowed(TokenUsers.claims(user, account), credentials);
-        UserIdentity identity = users.identity(user, account, answer.text());
-        return user.name().isEmpty() ? identity : identity.named(user.name());
+        UserIdentity identity = users.identity(user, account, credentials, new Proof.Callout(answer.text()));
+        return succeeding(entry, identity).named(answer.nameOr(credentials));
+    }
+
+    /** The user of an auth callout keeps the need of a proxy that it came with, and in events that JWT's name and tags, as with nats-server. */
+    private static UserIdentity succeeding(UserIdentity before, UserIdentity user) {
+        SignedUser shown = Objects.requireNonNull(before.signed());
+        SignedUser granted = Objects.requireNonNull(user.signed());
+        return user.requiringProxy(before.proxyRequired())
+                .signedAs(new SignedUser(null, granted.issuerKey(), shown.name(), granted.accountName(), shown.tags()));
     }
 
     @Override
-    public @Nullable UserIdentity find(UserIdentity known) {
-        String text = known.secret();
+    public CompletionStage<AuthResult> reauthenticate(Credentials credentials, UserIdentity known) {
+        return unlessInvalid(() -> CompletableFuture.completedFuture(recheck(credentials, known)));
+    }
+
+    private AuthResult recheck(Credentials credentials, UserIdentity known) {
+        Proof proof = known.proof();
+        String text = proof instanceof Proof.Jwt jwt
+                ? jwt.text()
+                : proof instanceof Proof.Callout callout ? callout.jwt() : null;
         if (text == null) {
-            return null; // it was let in by a password
+            return new AuthResult.Rejected("authentication error - no user JWT");
         }
-        try {
-            Token user = Token.readAgain(text, Token.Kind.USER);
-            TrustedAccount account = users.accountOf(user);
-            boolean isProven = account.allowsBearers() || !TokenUsers.isBearer(user, account);
-            return isProven && account.key().equals(known.accountName())
-                    ? users.identity(user, account, text).named(known.name())
-                    : null;
-        } catch (InvalidTokenException | IllegalArgumentException e) {
-            return null;
+        Token user = Token.readAgain(text, Token.Kind.USER);
+        TrustedAccount named = mode.accounts().get(known.accountName());
+        if (named == null || !users.knowsAccount(named.key())) {
+            return new AuthResult.Rejected("its account has ended", AuthResult.Refusal.ACCOUNT_ENDED);
         }
-    }
-
-    @Override
-    public AuthResult.Refusal refusalOf(UserIdentity known) {
-        String text = known.secret();
-        if (text == null || known.signed() == null) {
-            return AuthResult.Refusal.CREDENTIALS;
+        if (named.hasRevoked(user)) {
+            return new AuthResult.Rejected("its account has revoked it", AuthResult.Refusal.REVOKED);
         }
-        TrustedAccount account = mode.accounts().get(known.accountName());
-        if (account == null || !users.knowsAccount(account.key())) {
-            return AuthResult.Refusal.ACCOUNT_ENDED;
-        }
-        return account.hasRevoked(Token.readAgain(text, Token.Kind.USER))
-                ? AuthResult.Refusal.REVOKED
-                : AuthResult.Refusal.CREDENTIALS;
+        TrustedAccount account = users.accountOf(user);
+        requireProof(user, account, proof);
+        UserIdentity identity =
+                users.identity(user, account, credentials, proof).named(known.name());
+        return new AuthResult.Accepted(proof instanceof Proof.Callout ? succeeding(known, identity) : identity);
     }
 
     /** Only the owner of the user's key can sign the nonce; a bearer need not be the owner. */
-    private static void requireProof(Token user, TrustedAccount account, Credentials credentials) {
+    private static void requireProof(Token user, TrustedAccount account, Proof proof) {
         if (TokenUsers.isBearer(user, account)) {
             if (!account.allowsBearers()) {
                 throw new InvalidTokenException("its account allows no bearer tokens");
             }
-            return;
-        }
-        String sent = credentials.sig();
-        String nonce = credentials.nonce();
-        byte[] signature = sent == null ? null : NKey.decodeSignature(sent);
-        boolean isProven = signature != null
-                && nonce != null
-                && NKey.ofPublicKey(user.subject()).verify(nonce.getBytes(StandardCharsets.US_ASCII), signature);
-        if (!isProven) {
+        } else if (proof instanceof Proof.Jwt jwt && !jwt.isNonceSigned()) {
             throw new InvalidTokenException("the client has not signed the nonce");
         }
     }

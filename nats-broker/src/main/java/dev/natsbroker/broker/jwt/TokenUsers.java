@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.auth.Credentials;
 import dev.natsbroker.broker.auth.Permissions;
+import dev.natsbroker.broker.auth.Proof;
 import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.message.SignedUser;
@@ -9,6 +10,7 @@ import dev.natsbroker.broker.runtime.BrokerClock;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -55,7 +57,7 @@ record TokenUsers(Map<String, TrustedAccount> accounts, Predicate<String> isWelc
         return account;
     }
 
-    static void requireAllowed(JsonNode claims, Credentials credentials) {
+    private static void requireAllowed(JsonNode claims, Credentials credentials) {
         List<String> types = TokenPermissions.texts(claims.path("allowed_connection_types"));
         if (!types.isEmpty()
                 && types.stream()
@@ -79,8 +81,10 @@ record TokenUsers(Map<String, TrustedAccount> accounts, Predicate<String> isWelc
         return template == null || template.isMissingNode() ? user.nats() : template;
     }
 
-    UserIdentity identity(Token user, TrustedAccount account, String text) {
+    /** Who a peer is that has shown {@code user}, if that may connect as the peer does. */
+    UserIdentity identity(Token user, TrustedAccount account, Credentials credentials, Proof proof) {
         JsonNode claims = claims(user, account);
+        requireAllowed(claims, credentials);
         PermissionOptions granted = TokenPermissions.read(claims);
         if (claims != user.nats()) {
             if (TokenPermissions.read(user.nats()) != null || TokenLimits.areGiven(user.nats())) {
@@ -91,21 +95,23 @@ record TokenUsers(Map<String, TrustedAccount> accounts, Predicate<String> isWelc
         }
         PermissionOptions options = granted == null ? account.defaultPermissions() : granted;
         long end = TokenLimits.end(user.expires(), UserTimes.endOfWindow(claims, clock.now()));
-        UserIdentity identity = UserIdentity.ofToken(
+        // Whoever can read the JWT of a bearer can log in with it.
+        String shown = proof instanceof Proof.Jwt jwt && !isBearer(user, account) ? jwt.text() : null;
+        UserIdentity identity = UserIdentity.of(
                         user.subject(),
                         account.key(),
                         options == null ? null : Permissions.of(options),
-                        text,
-                        TokenLimits.of(claims, end, account.token().expires()))
-                .signedAs(signed(user, account, text));
-        UserIdentity limited = account.service() == null ? identity : Callouts.withoutRequests(identity);
-        return needsProxy(claims) ? limited.needingProxy() : limited;
+                        TokenLimits.of(claims, end, account.token().expires()),
+                        proof)
+                .signedAs(signed(user, account, shown))
+                .requiringProxy(needsProxy(claims));
+        return account.service() == null ? identity : Callouts.withoutRequests(identity);
     }
 
-    private static SignedUser signed(Token user, TrustedAccount account, String text) {
+    private static SignedUser signed(Token user, TrustedAccount account, @Nullable String text) {
         String accountName = account.token().name();
         return new SignedUser(
-                isBearer(user, account) ? null : text,
+                text,
                 user.issuer(),
                 user.name(),
                 accountName.isEmpty() ? account.key() : accountName,

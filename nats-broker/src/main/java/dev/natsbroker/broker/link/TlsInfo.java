@@ -1,14 +1,37 @@
 package dev.natsbroker.broker.link;
 
+import dev.natsbroker.broker.auth.TlsDetails;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * What a TLS handshake agreed on.
  *
  * @param version e.g. {@code TLSv1.3}
  * @param cipherSuite the IANA name
- * @param peerCertificates the client's chain, its own first; empty if it sent none
+ * @param peerCertificates what the peer has sent, its own certificate first; empty if it sent none
+ * @param verifiedChain finds the issuers of that certificate up to the trusted authority, which takes a millisecond
  * @param first whether the handshake came before INFO
  */
-public record TlsInfo(String version, String cipherSuite, List<X509Certificate> peerCertificates, boolean first) {}
+public record TlsInfo(
+        String version,
+        String cipherSuite,
+        List<X509Certificate> peerCertificates,
+        Supplier<List<X509Certificate>> verifiedChain,
+        boolean first) {
+    /** For a handshake after which nobody asks for the issuers. */
+    public TlsInfo(String version, String cipherSuite, List<X509Certificate> peerCertificates, boolean first) {
+        this(
+                version,
+                cipherSuite,
+                peerCertificates,
+                () -> peerCertificates.stream().limit(1).toList(),
+                first);
+    }
+
+    /** What an auth callout is told. */
+    public TlsDetails details() {
+        return new TlsDetails(version, cipherSuite, verifiedChain);
+    }
+}

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param start when it connected
  * @param host its address
  * @param id its connection id
- * @param type how it is connected, {@code nats} or {@code websocket}
+ * @param type how it is connected, {@code nats} or {@code websocket}; {@link #LEAF_NODE} if it is no client
  * @param account its account
  * @param user its user name, if it has one
  * @param name the name that it gave itself
@@ -30,6 +30,9 @@ public record OriginInfo(
         @Nullable String version,
         long roundTripNanos,
         @Nullable SignedUser signed) {
+    /** The type of a leaf node: none. */
+    public static final String LEAF_NODE = "";
+
     /** The account's name for people. */
     public String accountName() {
         return signed == null ? account : signed.accountName();

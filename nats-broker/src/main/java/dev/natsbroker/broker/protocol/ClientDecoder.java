@@ -14,7 +14,8 @@ public final class ClientDecoder extends OperationDecoder<ClientOperations> {
     int decodeOperation(ClientOperations client, byte[] bytes, int at, int to) {
         int first = bytes[at] | 0x20;
         if (client.connectRequired() && first != 'c') {
-            return violation(client, ProtocolError.AUTHORIZATION_VIOLATION);
+            client.onMissingConnect();
+            return at;
         }
         if (first == 'p') {
             int next = common.decode(bytes, at, to, client.maxControlLine(), client.maxPayload());

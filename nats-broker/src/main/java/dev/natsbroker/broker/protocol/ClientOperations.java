@@ -7,8 +7,11 @@ public interface ClientOperations extends ConnectionOperations {
     /** The limit for headers and payload of one message, in bytes. */
     int maxPayload();
 
-    /** Whether only CONNECT is allowed now, because credentials are needed. */
+    /** Whether the client is not admitted yet, so that only CONNECT is decoded. */
     boolean connectRequired();
+
+    /** Another operation comes first. It is decoded once the client is admitted without credentials; else decoding has to stop. */
+    void onMissingConnect();
 
     /** Whether the client may send headers. */
     boolean headersSupported();

@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.system;
 
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.cluster.PeerTraffic;
+import dev.natsbroker.broker.cluster.leaf.LeafWatcher;
 import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.connection.ClientSnapshot;
 import dev.natsbroker.broker.connection.ClientWatcher;
@@ -23,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * Tells the system account what happens: clients that come and go, accounts whose connections change, the server's own figures, its end.
+ * Tells the system account what happens: clients and leaf nodes that come and go, accounts whose connections change, the server's own figures, its end.
  * The default account's clients are not worth an event, unless they were turned away. Thread-safe.
  */
-final class SystemEvents implements ClientWatcher {
+final class SystemEvents implements ClientWatcher, LeafWatcher {
     private static final long FIRST_BEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long BEAT_NANOS = TimeUnit.SECONDS.toNanos(10);
     /** After this many beats, all accounts with connections are reported again. */
@@ -75,56 +77,76 @@ final class SystemEvents implements ClientWatcher {
         events.view().accounts().watchLeafNodes(this::leafNodesChanged);
     }
 
-    // ---- clients ----
+    // ---- clients and leaf nodes ----
 
     @Override
     public void loggedIn(ClientConnection client) {
-        if (!interest.isPresent()) {
-            return;
+        if (interest.isPresent()) {
+            loggedIn(client.snapshot(false).origin());
         }
-        ClientSnapshot snapshot = client.snapshot(false);
-        if (!snapshot.account().equals(Account.DEFAULT_NAME)) {
+    }
+
+    @Override
+    public void loggedIn(OriginInfo peer) {
+        if (interest.isPresent() && !peer.account().equals(Account.DEFAULT_NAME)) {
             lane.execute(() -> {
-                changed(snapshot.account());
+                changed(peer.account());
                 publisher.publish(
-                        "$SYS.ACCOUNT." + snapshot.account() + ".CONNECT",
-                        events.write("client_connect", json -> writeClient(json, snapshot.origin(), null)));
+                        "$SYS.ACCOUNT." + peer.account() + ".CONNECT",
+                        events.write("client_connect", json -> writeClient(json, peer, peer.account(), null)));
             });
         }
     }
 
     @Override
     public void closed(ClosedClient closed) {
-        boolean isTurnedAway = closed.reason() == CloseReason.AUTHENTICATION_FAILURE;
-        String account = closed.client().account();
+        if (interest.isPresent()) {
+            closed(closed.client().origin(), trafficOf(closed), closed.reason());
+        }
+    }
+
+    @Override
+    public void closed(OriginInfo peer, PeerTraffic traffic, CloseReason reason) {
+        boolean isTurnedAway = reason == CloseReason.AUTHENTICATION_FAILURE;
+        String account = peer.account();
         if (!interest.isPresent() || account.equals(Account.DEFAULT_NAME) && !isTurnedAway) {
             return;
         }
+        Instant stop = events.view().now();
         lane.execute(() -> {
             if (isTurnedAway) {
-                publisher.publish(ofServer("CLIENT.AUTH.ERR"), disconnect(closed));
+                publisher.publish(ofServer("CLIENT.AUTH.ERR"), disconnect(peer, account, traffic, stop, reason.text()));
             } else {
                 changed(account);
             }
-            publisher.publish("$SYS.ACCOUNT." + account + ".DISCONNECT", disconnect(closed));
+            publisher.publish(
+                    "$SYS.ACCOUNT." + account + ".DISCONNECT", disconnect(peer, account, traffic, stop, reason.text()));
         });
+    }
+
+    @Override
+    public void refusedByService(ClosedClient client, Account account, String reason) {
+        refusedByService(client.client().origin(), account, reason);
     }
 
     /** Who runs the service may not be able to read the server's log, which is the only other place that says why. */
     @Override
-    public void refusedByService(ClosedClient client, Account account, String reason) {
+    public void refusedByService(OriginInfo peer, Account account, String reason) {
+        Instant stop = events.view().now();
         lane.execute(() -> new SystemPublisher(publishers.apply(account))
-                .publish("$SYS.ACCOUNT.CLIENT.AUTH.ERR", disconnect(client, reason)));
+                .publish(
+                        "$SYS.ACCOUNT.CLIENT.AUTH.ERR",
+                        disconnect(peer, account.name(), PeerTraffic.NONE, stop, reason)));
     }
 
-    private byte[] disconnect(ClosedClient closed) {
-        return disconnect(closed, closed.reason().text());
-    }
-
-    private byte[] disconnect(ClosedClient closed, String reason) {
+    private static PeerTraffic trafficOf(ClosedClient closed) {
         ClientSnapshot.Traffic traffic = closed.client().traffic();
+        return new PeerTraffic(traffic.inMessages(), traffic.inBytes(), traffic.outMessages(), traffic.outBytes());
+    }
+
+    private byte[] disconnect(OriginInfo peer, String account, PeerTraffic traffic, Instant stop, String reason) {
         return events.write("client_disconnect", json -> {
-            writeClient(json, closed.client().origin(), closed.stop());
+            writeClient(json, peer, account, stop);
             writeCount(json, "sent", traffic.inMessages(), traffic.inBytes());
             writeCount(json, "received", traffic.outMessages(), traffic.outBytes());
             json.writeStringProperty("reason", reason);
@@ -138,12 +160,12 @@ final class SystemEvents implements ClientWatcher {
         json.writeEndObject();
     }
 
-    private static void writeClient(JsonGenerator json, OriginInfo client, @Nullable Instant stop) {
+    private static void writeClient(JsonGenerator json, OriginInfo client, String account, @Nullable Instant stop) {
         json.writeObjectPropertyStart("client");
         json.writeStringProperty("start", GoJson.text(client.start()));
         json.writeStringProperty("host", client.host());
         json.writeNumberProperty("id", client.id());
-        json.writeStringProperty("acc", client.account());
+        json.writeStringProperty("acc", account);
         writeIfGiven(json, "user", client.user());
         writeIfGiven(json, "name", client.name());
         writeIfGiven(json, "lang", client.language());
@@ -155,8 +177,8 @@ final class SystemEvents implements ClientWatcher {
             json.writeStringProperty("stop", GoJson.text(stop));
         }
         writeToken(json, client);
-        json.writeStringProperty("kind", "Client");
-        json.writeStringProperty("client_type", client.type());
+        json.writeStringProperty("kind", client.type().equals(OriginInfo.LEAF_NODE) ? "Leafnode" : "Client");
+        writeIfGiven(json, "client_type", client.type());
         json.writeEndObject();
     }
 
@@ -210,11 +232,13 @@ final class SystemEvents implements ClientWatcher {
         }));
     }
 
-    /** A leaf node extends {@code account} now. */
-    void leafNodeConnected(String account) {
-        if (interest.isPresent()) {
-            lane.execute(() ->
-                    publisher.publish("$SYS.ACCOUNT." + account + ".LEAFNODE.CONNECT", events.writeAccount(account)));
+    /** {@inheritDoc} As with nats-server, that is an event in a super-cluster only. */
+    @Override
+    public void extended(Account account) {
+        if (interest.isPresent() && events.view().options().gateway().enabled()) {
+            String name = account.name();
+            lane.execute(
+                    () -> publisher.publish("$SYS.ACCOUNT." + name + ".LEAFNODE.CONNECT", events.writeAccount(name)));
         }
     }
 

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.system;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Accounts;
+import dev.natsbroker.broker.cluster.leaf.LeafWatcher;
 import dev.natsbroker.broker.config.ResolverOptions;
 import dev.natsbroker.broker.jwt.AccountRegistry;
 import dev.natsbroker.broker.jwt.KeptAccounts;
@@ -206,11 +207,9 @@ public final class SystemServices {
         }
     }
 
-    /** A leaf node extends {@code account} now. As with nats-server, that is an event in a super-cluster only. Any thread. */
-    public void leafNodeConnected(Account account) {
-        if (events != null && view.options().gateway().enabled()) {
-            events.leafNodeConnected(account.name());
-        }
+    /** Turns what leaf nodes do into events. */
+    public LeafWatcher leafWatcher() {
+        return events == null ? LeafWatcher.NONE : events;
     }
 
     /** Works on a request. Called on the lane. */

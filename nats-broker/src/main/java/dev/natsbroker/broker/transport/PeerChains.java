@@ -17,6 +17,7 @@ import java.util.Date;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
@@ -34,17 +35,25 @@ final class PeerChains {
         }
     }
 
-    /**
-     * Chains up to one of {@code authorities}; if there are none, to those that {@code trust} accepts, or without it the JDK.
-     *
-     * @throws TlsSetupException if nobody is trusted
-     */
+    /** Chains up to one of {@code authorities}; if there are none, to those that {@code trust} accepts, or without it the JDK. */
     static PeerChains to(List<X509Certificate> authorities, @Nullable TrustManagerFactory trust) {
-        List<X509Certificate> accepted = trust == null && !authorities.isEmpty() ? authorities : acceptedBy(trust);
-        if (accepted.isEmpty()) {
-            throw new TlsSetupException("ocsp_peer needs to know the authorities of client certificates: set ca_file");
+        return new PeerChains(trust == null && !authorities.isEmpty() ? authorities : acceptedBy(trust));
+    }
+
+    /** Whether no authority is known: a trust manager need not name any. */
+    boolean isEmpty() {
+        return trusted.isEmpty();
+    }
+
+    /** The client's certificate, which the handshake has verified, and its issuers as far as they can be found. */
+    List<X509Certificate> chainOf(List<X509Certificate> sent, Instant now) {
+        X509Certificate own = sent.get(0);
+        try {
+            return Stream.concat(Stream.of(own), links(sent, now).stream().map(IssuedCertificate::issuer))
+                    .toList();
+        } catch (GeneralSecurityException trustedOtherwise) {
+            return List.of(own); // what else the client has sent proves nothing
         }
-        return new PeerChains(accepted);
     }
 
     private static List<X509Certificate> acceptedBy(@Nullable TrustManagerFactory trust) {

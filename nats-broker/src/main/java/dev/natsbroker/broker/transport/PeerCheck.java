@@ -1,13 +1,11 @@
 package dev.natsbroker.broker.transport;
 
+import dev.natsbroker.broker.auth.PinnedCertificates;
 import dev.natsbroker.broker.config.TlsKeyMaterial;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.runtime.BrokerClock;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +26,7 @@ final class PeerCheck {
      */
     @Nullable
     String problemOf(List<X509Certificate> peer) {
-        if (!isPinned(peer)) {
+        if (!PinnedCertificates.allow(options.pinnedCerts(), peer)) {
             return "certificate not pinned";
         }
         TlsKeyMaterial material = options.keyMaterial();
@@ -45,23 +43,5 @@ final class PeerCheck {
             }
         }
         return null;
-    }
-
-    /** Whether the public key is among the pinned ones, if there are any. */
-    private boolean isPinned(List<X509Certificate> peer) {
-        if (options.pinnedCerts().isEmpty()) {
-            return true;
-        }
-        return !peer.isEmpty() && options.pinnedCerts().contains(keyDigest(peer.get(0)));
-    }
-
-    /** SHA-256 of the SubjectPublicKeyInfo in lower-case hex. */
-    private static String keyDigest(X509Certificate certificate) {
-        try {
-            byte[] info = certificate.getPublicKey().getEncoded();
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(info));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("The JDK has no SHA-256", e);
-        }
     }
 }

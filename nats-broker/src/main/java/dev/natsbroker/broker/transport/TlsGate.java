@@ -215,7 +215,8 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
             return;
         }
         settle();
-        TlsInfo info = new TlsInfo(session.getProtocol(), session.getCipherSuite(), peer, handshakeFirst);
+        TlsInfo info = new TlsInfo(
+                session.getProtocol(), session.getCipherSuite(), peer, setup.verifiedChainOf(peer), handshakeFirst);
         RevocationCheck revocation = setup.revocation();
         if (revocation == null) {
             channel.pipeline().replace(this, "tls-end", TlsEnd.INSTANCE);

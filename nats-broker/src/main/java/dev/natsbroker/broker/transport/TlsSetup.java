@@ -19,6 +19,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -47,8 +48,10 @@ public final class TlsSetup {
     private final boolean allowNonTls;
     private final PeerCheck check;
     private final HandshakeLimiter limiter;
+    private final @Nullable PeerChains chains;
     private final @Nullable RevocationCheck revocation;
     private final Executor handshakes;
+    private final BrokerClock clock;
 
     /**
      * Loads what the options name.
@@ -64,22 +67,28 @@ public final class TlsSetup {
         TlsCredentials credentials = Stapling.prepare(TlsCredentials.load(options), options.stapling(), clock);
         this.handshakes = Stapling.handshakes();
         this.groups = KeyExchangeGroups.of(options.curvePreferences(), credentials.certificates());
-        this.context = context(options, credentials, options.verify() || options.verifyAndMap());
-        this.revocation = revocation(options, credentials, clock, log);
+        boolean verifies = options.verify() || options.verifyAndMap();
+        this.context = context(options, credentials, verifies);
+        TlsKeyMaterial material = options.keyMaterial();
+        this.chains =
+                verifies ? PeerChains.to(credentials.authorities(), material == null ? null : material.trust()) : null;
+        this.clock = clock;
+        this.revocation = revocation(options, chains, clock, log);
     }
 
     private static @Nullable RevocationCheck revocation(
-            TlsOptions options, TlsCredentials credentials, BrokerClock clock, ServerLog log) {
+            TlsOptions options, @Nullable PeerChains chains, BrokerClock clock, ServerLog log) {
         OcspPeerOptions ocsp = options.ocspPeer();
         if (ocsp == null) {
             return null;
         }
-        if (!options.verify() && !options.verifyAndMap()) {
+        if (chains == null) {
             throw new TlsSetupException(
                     "OCSP peer verification for client connections requires TLS verify (mTLS) to be enabled");
         }
-        TlsKeyMaterial material = options.keyMaterial();
-        PeerChains chains = PeerChains.to(credentials.authorities(), material == null ? null : material.trust());
+        if (chains.isEmpty()) {
+            throw new TlsSetupException("ocsp_peer needs to know the authorities of client certificates: set ca_file");
+        }
         return new RevocationCheck(ocsp, chains, clock, log);
     }
 
@@ -172,6 +181,12 @@ public final class TlsSetup {
     @Nullable
     String problemOf(List<X509Certificate> peer) {
         return check.problemOf(peer);
+    }
+
+    /** Finds the issuers of {@code peer} when somebody wants them. */
+    Supplier<List<X509Certificate>> verifiedChainOf(List<X509Certificate> peer) {
+        PeerChains known = chains;
+        return known == null || peer.isEmpty() ? List::of : () -> known.chainOf(peer, clock.now());
     }
 
     /** Asks whether the certificates of clients were revoked; null if nobody is to be asked. */

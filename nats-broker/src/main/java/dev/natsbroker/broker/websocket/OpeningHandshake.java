@@ -157,7 +157,7 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
         if (leafNodes == null) {
             acceptor.serve(socket, loop, said, browser);
         } else {
-            acceptor.serveLeafNode(socket, loop, leafNodes);
+            acceptor.serveLeafNode(socket, loop, leafNodes, tls);
         }
         socket.config().setAutoRead(true);
     }
@@ -223,7 +223,7 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
 
     @Override
     public void tlsEstablished(TlsInfo info) {
-        tls = new TlsInfo(info.version(), info.cipherSuite(), info.peerCertificates(), false);
+        tls = new TlsInfo(info.version(), info.cipherSuite(), info.peerCertificates(), info.verifiedChain(), false);
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.connection.WebRequest;
 import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.transport.ChannelInterceptor;
 import dev.natsbroker.broker.transport.SocketListener;
@@ -15,6 +16,7 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.net.InetSocketAddress;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Lets each socket make its HTTP request, and then makes a client of it. Thread-safe. */
@@ -77,18 +79,23 @@ final class WebSocketAcceptor implements SocketListener.Acceptor {
         channel.pipeline().replace(OpeningHandshake.NAME, "ws-frames", new FrameBridge(client::closeReason, browser));
         interceptor.accepted(channel, client);
         client.open();
-        if (!client.isLoggedIn()) {
+        guardUntil(client::isLoggedIn, channel);
+    }
+
+    private void guardUntil(BooleanSupplier isLoggedIn, Channel channel) {
+        if (!isLoggedIn.getAsBoolean()) {
             long max = READ_AT_ONCE + 2L * clients.settings().maxControlLine();
-            channel.pipeline().addBefore("wsdecoder", "ws-login", new LoginGuard(client, max));
+            channel.pipeline().addBefore("wsdecoder", "ws-login", new LoginGuard(isLoggedIn, max));
         }
     }
 
     /** The same for a leaf node. */
-    void serveLeafNode(Channel channel, LoopContext loop, LeafNodeAcceptor nodes) {
+    void serveLeafNode(Channel channel, LoopContext loop, LeafNodeAcceptor nodes, @Nullable TlsInfo handshake) {
         FramePeer peer = nodes.accept((InetSocketAddress) channel.remoteAddress(), loop);
         channel.pipeline().addAfter(OpeningHandshake.NAME, "nats", peer);
         channel.pipeline().replace(OpeningHandshake.NAME, "ws-frames", new FrameBridge(peer::closeReason, false));
-        peer.open();
+        peer.openWebSocket(handshake);
+        guardUntil(peer::isLoggedIn, channel);
     }
 
     /** Serves leaf nodes; null if there are none. */

@@ -40,12 +40,12 @@ final class PackageTable {
         row("config.flags", "config.conf", "text");
         row("config.value", "config.conf", "subject", "runtime", "text");
         row("config", "config.conf", "config.flags", "config.value", "subject", "runtime", "text");
-        row("auth", "config", "message", "subject", "runtime");
+        row("auth", "protocol", "config", "message", "subject", "runtime");
         row("account", "auth", "config", "message", "subject", "runtime");
         row("events", "json", "message", "runtime");
         row("trace", "account", "json", "message", "subject");
         row("routing", "trace", "account", "config", "json", "message", "subject", "runtime");
-        row("link", "lane", "routing", "account", "message", "runtime");
+        row("link", "lane", "routing", "account", "auth", "message", "runtime");
         row(
                 "connection",
                 "link",
@@ -59,7 +59,7 @@ final class PackageTable {
                 "subject",
                 "config",
                 "runtime");
-        row("transport", "connection", "link", "protocol", "config", "runtime");
+        row("transport", "connection", "link", "auth", "protocol", "config", "runtime");
         row("websocket", "transport", "connection", "link", "protocol", "config", "runtime");
         clusterRow("cluster");
         clusterRow("cluster.route", "cluster");

@@ -106,7 +106,9 @@ class CertificateLoginTest {
 
     @Test
     void shouldRejectClientWithoutCertificate() {
-        AuthResult result = authenticator(UserOptions.of("a", null)).decide(credentials("a", null, List.of()));
+        AuthResult result = authenticator(UserOptions.of("a", null))
+                .claim(credentials("a", null, List.of()))
+                .check();
         assertThat(result).isEqualTo(new AuthResult.Rejected("authentication error - User \"a\""));
     }
 
@@ -114,22 +116,17 @@ class CertificateLoginTest {
         ConfiguredAuthenticator authenticator = authenticator(users);
         Credentials credentials = credentials(null, password, List.of(read(certificate)));
         assertThat(authenticator.isExpensive(credentials)).isTrue();
-        AuthResult result = authenticator.decide(credentials);
+        AuthResult result = authenticator.claim(credentials).check();
         return result instanceof AuthResult.Accepted accepted
                 ? String.valueOf(accepted.identity().name())
                 : ((AuthResult.Rejected) result).reason();
     }
 
     private static ConfiguredAuthenticator authenticator(UserOptions... users) {
-        return ConfiguredAuthenticator.of(
-                BrokerOptions.builder()
-                        .tls(TlsOptions.builder()
-                                .verify(true)
-                                .verifyAndMap(true)
-                                .build())
-                        .users(users)
-                        .build(),
-                Runnable::run);
+        return Ports.ofClients(BrokerOptions.builder()
+                .tls(TlsOptions.builder().verify(true).verifyAndMap(true).build())
+                .users(users)
+                .build());
     }
 
     private static Credentials credentials(

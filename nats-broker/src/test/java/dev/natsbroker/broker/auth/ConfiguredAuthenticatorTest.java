@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.natsbroker.broker.config.AccountOptions;
 import dev.natsbroker.broker.config.AuthorizationOptions;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.BrokerOptionsBuilder;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.config.SubjectRules;
@@ -30,16 +31,15 @@ class ConfiguredAuthenticatorTest {
 
     @Nested
     class WithoutAuthorization {
-        private final ConfiguredAuthenticator authenticator =
-                ConfiguredAuthenticator.of(BrokerOptions.defaults(), Runnable::run);
+        private final ConfiguredAuthenticator authenticator = Ports.ofClients(BrokerOptions.defaults());
 
         @Test
         void shouldLetEveryoneIn() {
-            assertThat(authenticator.authRequired()).isFalse();
-            assertThat(authenticator.nonceRequired()).isFalse();
-            assertThat(authenticator.hidesAuthRequired()).isFalse();
-            assertThat(Objects.requireNonNull(authenticator.anonymousIdentity()).accountName())
-                    .isEqualTo("$G");
+            assertThat(authenticator.requirements().authRequired()).isFalse();
+            assertThat(authenticator.requirements().nonceRequired()).isFalse();
+            assertThat(authenticator.requirements().hidesAuthRequired()).isFalse();
+            assertThat(authenticator.requirements().connectOptional()).isTrue();
+            assertThat(accepted(authenticator, NOTHING).accountName()).isEqualTo("$G");
             assertThat(accepted(authenticator, NOTHING).logName()).isEqualTo("User \"N/A\"");
         }
 
@@ -69,8 +69,8 @@ class ConfiguredAuthenticatorTest {
 
         @Test
         void shouldRejectWhoNamesNoUser() {
-            assertThat(authenticator.authRequired()).isTrue();
-            assertThat(authenticator.anonymousIdentity()).isNull();
+            assertThat(authenticator.requirements().authRequired()).isTrue();
+            assertThat(authenticator.requirements().connectOptional()).isFalse();
             assertThat(rejected(authenticator, NOTHING)).isEqualTo("authentication error");
             assertThat(rejected(authenticator, user("", "x"))).isEqualTo("authentication error");
             assertThat(rejected(authenticator, token("t"))).isEqualTo("authentication error - Token \"[REDACTED]\"");
@@ -139,13 +139,13 @@ class ConfiguredAuthenticatorTest {
             String url = Base64.getUrlEncoder().withoutPadding().encodeToString(signature);
             String standard = Base64.getEncoder().encodeToString(signature);
 
-            assertThat(authenticator.nonceRequired()).isTrue();
+            assertThat(authenticator.requirements().nonceRequired()).isTrue();
             assertThat(authenticator.isExpensive(nkey(key.publicKey(), url))).isTrue();
             UserIdentity identity = accepted(authenticator, nkey(key.publicKey(), url));
             assertThat(identity.name()).isEqualTo(key.publicKey());
-            assertThat(identity.nkey()).isEqualTo(key.publicKey());
+            assertThat(identity.proof()).isEqualTo(new Proof.Signature(key.publicKey()));
             assertThat(identity.logName()).isEqualTo("Nkey \"" + key.publicKey() + "\"");
-            assertThat(accepted(authenticator, nkey(key.publicKey(), standard)).nkey())
+            assertThat(accepted(authenticator, nkey(key.publicKey(), standard)).name())
                     .isEqualTo(key.publicKey());
         }
 
@@ -172,7 +172,7 @@ class ConfiguredAuthenticatorTest {
             ConfiguredAuthenticator open =
                     users(key.publicKey(), UserOptions.ofNkey(key.publicKey()), UserOptions.of("a", "x"));
 
-            assertThat(accepted(open, NOTHING).nkey()).isEqualTo(key.publicKey());
+            assertThat(accepted(open, NOTHING).name()).isEqualTo(key.publicKey());
             assertThat(accepted(open, user("a", "x")).name()).isEqualTo("a");
             assertThat(rejected(open, user("a", "y"))).isEqualTo("authentication error - User \"a\"");
         }
@@ -185,10 +185,9 @@ class ConfiguredAuthenticatorTest {
 
         @Test
         void shouldLetAnonymousClientsIn() {
-            assertThat(authenticator.authRequired()).isTrue();
-            assertThat(authenticator.hidesAuthRequired()).isTrue();
-            assertThat(Objects.requireNonNull(authenticator.anonymousIdentity()).name())
-                    .isEqualTo("a");
+            assertThat(authenticator.requirements().authRequired()).isTrue();
+            assertThat(authenticator.requirements().hidesAuthRequired()).isTrue();
+            assertThat(authenticator.requirements().connectOptional()).isTrue();
             assertThat(accepted(authenticator, NOTHING).name()).isEqualTo("a");
         }
 
@@ -219,21 +218,21 @@ class ConfiguredAuthenticatorTest {
 
             assertThat(accepted(authenticator, user("a", "x")).accountName()).isEqualTo("A");
             assertThat(accepted(authenticator, user("b", "y")).accountName()).isEqualTo("B");
-            assertThat(authenticator.anonymousIdentity()).isNull();
+            assertThat(authenticator.requirements().connectOptional()).isFalse();
+            assertThat(rejected(authenticator, NOTHING)).isEqualTo("authentication error");
         }
 
         @Test
         void shouldLetAnonymousClientsInBesideSystemUsersAlone() {
             ConfiguredAuthenticator authenticator = accounts(AccountOptions.of("$SYS", UserOptions.of("s", "s")));
 
-            assertThat(authenticator.authRequired()).isTrue();
-            assertThat(authenticator.hidesAuthRequired()).isFalse();
+            assertThat(authenticator.requirements().authRequired()).isTrue();
+            assertThat(authenticator.requirements().hidesAuthRequired()).isFalse();
             assertThat(accepted(authenticator, user("s", "s")).accountName()).isEqualTo("$SYS");
             UserIdentity anonymous = accepted(authenticator, NOTHING);
             assertThat(anonymous.accountName()).isEqualTo("$G");
             assertThat(anonymous.name()).startsWith("nats-");
-            assertThat(Objects.requireNonNull(authenticator.anonymousIdentity()).name())
-                    .isEqualTo(anonymous.name());
+            assertThat(authenticator.requirements().connectOptional()).isTrue();
             assertThat(rejected(authenticator, user("x", "x"))).isEqualTo("authentication error - User \"x\"");
             assertThat(rejected(authenticator, token("x"))).startsWith("authentication error - Token");
         }
@@ -244,7 +243,8 @@ class ConfiguredAuthenticatorTest {
                             accounts(AccountOptions.of("$SYS", UserOptions.of("s", "s")), AccountOptions.of("A")),
                             NOTHING))
                     .isEqualTo("authentication error");
-            assertThat(accounts(AccountOptions.of("A")).authRequired()).isFalse();
+            assertThat(accounts(AccountOptions.of("A")).requirements().authRequired())
+                    .isFalse();
         }
     }
 
@@ -256,7 +256,13 @@ class ConfiguredAuthenticatorTest {
 
         assertThat(rejected(authenticator, user("w", "x"))).isEqualTo("authentication error - User \"w\"");
         assertThat(accepted(authenticator, user("s", "x")).name()).isEqualTo("s");
-        assertThat(accepted(authenticator, of("w", "x", null, null, null, ConnectionType.WEBSOCKET))
+        assertThat(accepted(
+                                Ports.of(
+                                        BrokerOptions.builder()
+                                                .users(web, standard)
+                                                .build(),
+                                        ConnectionType.WEBSOCKET),
+                                of("w", "x", null, null, null, ConnectionType.WEBSOCKET))
                         .name())
                 .isEqualTo("w");
     }
@@ -281,12 +287,22 @@ class ConfiguredAuthenticatorTest {
 
     @Nested
     class AfterReload {
-        private final UserIdentity a = accepted(users(null, UserOptions.of("a", "x")), user("a", "x"));
+        private final Credentials ofA = user("a", "x");
+        private final UserIdentity a = accepted(users(null, UserOptions.of("a", "x")), ofA);
+
+        private @Nullable UserIdentity after(
+                BrokerOptionsBuilder options, Credentials credentials, UserIdentity known) {
+            return Ports.readmitted(Ports.admission(options.build()), credentials, known);
+        }
+
+        private BrokerOptionsBuilder with(UserOptions user) {
+            return BrokerOptions.builder().users(user);
+        }
 
         @Test
         void shouldKeepUnchangedUserWithItsNewPermissions() {
             PermissionOptions granted = new PermissionOptions(SubjectRules.allow("p"), SubjectRules.allowAll(), null);
-            UserIdentity now = users(null, UserOptions.of("a", "x", granted)).find(a);
+            UserIdentity now = after(with(UserOptions.of("a", "x", granted)), ofA, a);
 
             assertThat(now).isNotNull();
             assertThat(mayPublish(Objects.requireNonNull(now), "p")).isTrue();
@@ -295,39 +311,49 @@ class ConfiguredAuthenticatorTest {
 
         @Test
         void shouldDropUserThatIsGoneOrChanged() {
-            assertThat(users(null, UserOptions.of("b", "x")).find(a)).isNull();
-            assertThat(users(null, UserOptions.of("a", "y")).find(a)).isNull();
-            assertThat(accounts(AccountOptions.of("A", UserOptions.of("a", "x")))
-                            .find(a))
+            AccountOptions other = AccountOptions.of("A", UserOptions.of("a", "x"));
+            UserOptions byWebSocket = new UserOptions("a", "x", null, null, Set.of(ConnectionType.WEBSOCKET));
+
+            assertThat(after(with(UserOptions.of("b", "x")), ofA, a)).isNull();
+            assertThat(after(with(UserOptions.of("a", "y")), ofA, a)).isNull();
+            assertThat(after(with(byWebSocket), ofA, a)).isNull();
+            assertThat(after(BrokerOptions.builder().accounts(Map.of("A", other)), ofA, a))
                     .isNull();
         }
 
         @Test
         void shouldNotTrustNamesThatWereNeverProven() {
-            ConfiguredAuthenticator open = ConfiguredAuthenticator.of(BrokerOptions.defaults(), Runnable::run);
-            UserIdentity claimed = accepted(open, user("b", null));
+            UserIdentity claimed = accepted(Ports.ofClients(BrokerOptions.defaults()), user("b", null));
 
-            assertThat(users(null, UserOptions.of("b", null)).find(claimed)).isNull();
+            assertThat(after(with(UserOptions.of("b", null)), user("b", null), claimed))
+                    .isNull();
         }
 
         @Test
         void shouldLetAnonymousClientsStayWhereAnonymousClientsMayEnter() {
-            UserIdentity anonymous =
-                    accepted(ConfiguredAuthenticator.of(BrokerOptions.defaults(), Runnable::run), NOTHING);
+            UserIdentity anonymous = accepted(Ports.ofClients(BrokerOptions.defaults()), NOTHING);
 
-            assertThat(users(null, UserOptions.of("b", "x")).find(anonymous)).isNull();
-            assertThat(users("b", UserOptions.of("b", "x")).find(anonymous))
+            assertThat(after(with(UserOptions.of("b", "x")), NOTHING, anonymous))
+                    .isNull();
+            assertThat(after(with(UserOptions.of("b", "x")).noAuthUser("b"), NOTHING, anonymous))
                     .extracting(UserIdentity::name)
                     .isEqualTo("b");
         }
 
         @Test
         void shouldKeepEveryoneWhenAuthorizationIsRemoved() {
-            UserIdentity now = ConfiguredAuthenticator.of(BrokerOptions.defaults(), Runnable::run)
-                    .find(a);
-            assertThat(now).isNotNull();
-            assertThat(Objects.requireNonNull(now).name()).isEqualTo("a");
+            assertThat(after(BrokerOptions.builder(), ofA, a))
+                    .extracting(UserIdentity::name)
+                    .isEqualTo("a");
         }
+    }
+
+    @Test
+    void shouldAdmitNobodyByAnEmptyTokenOrUser() {
+        assertThat(rejected(of(AuthorizationOptions.builder().token("").build()), NOTHING))
+                .isEqualTo("authentication error");
+        assertThat(rejected(of(AuthorizationOptions.builder().user("").build()), NOTHING))
+                .isEqualTo("authentication error");
     }
 
     @Test
@@ -346,13 +372,13 @@ class ConfiguredAuthenticatorTest {
     }
 
     private static UserIdentity accepted(ConfiguredAuthenticator authenticator, Credentials credentials) {
-        AuthResult result = authenticator.decide(credentials);
+        AuthResult result = authenticator.claim(credentials).check();
         assertThat(result).isInstanceOf(AuthResult.Accepted.class);
         return ((AuthResult.Accepted) result).identity();
     }
 
     private static String rejected(ConfiguredAuthenticator authenticator, Credentials credentials) {
-        AuthResult result = authenticator.decide(credentials);
+        AuthResult result = authenticator.claim(credentials).check();
         assertThat(result).isInstanceOf(AuthResult.Rejected.class);
         return ((AuthResult.Rejected) result).reason();
     }
@@ -365,11 +391,9 @@ class ConfiguredAuthenticatorTest {
     }
 
     private static ConfiguredAuthenticator of(AuthorizationOptions authorization) {
-        return ConfiguredAuthenticator.of(
-                BrokerOptions.builder()
-                        .authorization(defaults -> authorization.toBuilder())
-                        .build(),
-                Runnable::run);
+        return Ports.ofClients(BrokerOptions.builder()
+                .authorization(defaults -> authorization.toBuilder())
+                .build());
     }
 
     private static ConfiguredAuthenticator accounts(AccountOptions... accounts) {
@@ -377,8 +401,7 @@ class ConfiguredAuthenticatorTest {
         for (AccountOptions account : accounts) {
             byName.put(account.name(), account);
         }
-        return ConfiguredAuthenticator.of(
-                BrokerOptions.builder().accounts(byName).build(), Runnable::run);
+        return Ports.ofClients(BrokerOptions.builder().accounts(byName).build());
     }
 
     private static Credentials user(@Nullable String user, @Nullable String pass) {

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.auth.ConfiguredAuthenticator;
 import dev.natsbroker.broker.auth.Credentials;
 import dev.natsbroker.broker.auth.CurveKey;
 import dev.natsbroker.broker.auth.NKey;
+import dev.natsbroker.broker.auth.Ports;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.CalloutOptions;
 import dev.natsbroker.broker.config.ConnectionType;
@@ -52,12 +53,13 @@ class CalloutCertificateTest {
                 CurveKey.generate(RANDOM),
                 "s",
                 "2.15.1",
+                () -> null,
                 this::answerNothing,
                 BrokerClock.system(),
                 RANDOM,
                 Runnable::run);
         CalloutAuthenticator authenticator =
-                new CalloutAuthenticator(ConfiguredAuthenticator.of(options, Runnable::run), options, callout, server);
+                new CalloutAuthenticator(Ports.ofClients(options), options, callout, server);
         Credentials credentials = new Credentials(
                 user, null, null, null, null, null, null, null, ConnectionType.STANDARD, List.of(certificate()));
         return authenticator.authenticate(credentials).toCompletableFuture().join();

@@ -46,6 +46,11 @@ final class RecordedClient implements ClientOperations {
     }
 
     @Override
+    public void onMissingConnect() {
+        onViolation(ProtocolError.AUTHORIZATION_VIOLATION);
+    }
+
+    @Override
     public boolean headersSupported() {
         return true;
     }

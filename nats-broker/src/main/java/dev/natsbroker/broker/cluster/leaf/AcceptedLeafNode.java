@@ -1,7 +1,11 @@
 package dev.natsbroker.broker.cluster.leaf;
 
+import static dev.natsbroker.broker.auth.UserLimits.smaller;
+
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.auth.AuthResult;
+import dev.natsbroker.broker.auth.AuthResult.Refusal;
+import dev.natsbroker.broker.auth.Authentication;
 import dev.natsbroker.broker.auth.ClientDetails;
 import dev.natsbroker.broker.auth.Credentials;
 import dev.natsbroker.broker.auth.Permissions;
@@ -9,27 +13,39 @@ import dev.natsbroker.broker.auth.ResponsePermits;
 import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.config.AccountLimits;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.config.PermissionOptions;
-import dev.natsbroker.broker.config.ResponseOptions;
 import dev.natsbroker.broker.config.SubjectRules;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ProtocolError;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A server that has connected to this one. It signs in as a client does, and gets the account of its user. */
-final class AcceptedLeafNode extends LeafNode {
+/** A server that has connected to this one. It logs in as a client does, and gets the account, permissions and limits of its user. */
+final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
     private final String nonce;
     private final ConnectionType type;
-    private boolean hasConnected;
-    private @Nullable LeafLogin login;
+    private final Authentication authentication;
+    private final LeafEvents events;
+    /** Its CONNECT; empty until that has come. */
+    private PeerInfo said = PeerInfo.empty();
+    /** The permissions that it was told of, and keeps to by itself. */
+    private @Nullable Permissions announced;
+
+    private int maxPayload;
+    private int maxSubscriptions = AccountLimits.UNLIMITED;
 
     AcceptedLeafNode(PeerConnection connection, LeafNodes nodes, ConnectionType type) {
         super(connection, nodes);
         this.type = type;
         this.nonce = nodes.newNonce();
+        this.authentication =
+                new Authentication(this, nodes.admission(), connection.loop().timers(), nodes.clock());
+        this.events = new LeafEvents(connection, nodes);
+        this.maxPayload = nodes.maxPayload();
     }
 
     @Override
@@ -56,7 +72,22 @@ final class AcceptedLeafNode extends LeafNode {
 
     @Override
     public boolean connectRequired() {
-        return !hasConnected;
+        return peer() == null;
+    }
+
+    @Override
+    public boolean isDecoding() {
+        return super.isDecoding() && !authentication.isLoggingIn();
+    }
+
+    @Override
+    public int maxPayload() {
+        return maxPayload;
+    }
+
+    @Override
+    int maxSubscriptions() {
+        return maxSubscriptions;
     }
 
     @Override
@@ -66,22 +97,18 @@ final class AcceptedLeafNode extends LeafNode {
 
     @Override
     public void onConnect(byte[] bytes, int offset, int length) {
-        if (hasConnected) {
+        if (!connectRequired()) {
             onMalformed("CONNECT from a leaf node that has signed in already");
             return;
         }
-        PeerInfo said = read("CONNECT", bytes, offset, length);
-        if (said == null) {
-            return;
+        PeerInfo read = read("CONNECT", bytes, offset, length);
+        if (read != null) {
+            said = read;
+            authentication.logIn();
         }
-        hasConnected = true;
-        decide();
-        nodes().authenticator()
-                .authenticate(credentials(said))
-                .whenComplete((result, failure) -> connection().loop().run(() -> signedIn(said, result, failure)));
     }
 
-    private @Nullable String refusalOf(PeerInfo said) {
+    private @Nullable String refusal() {
         if (!said.text("lang").isEmpty()) {
             return "attempted to connect to leaf node port";
         }
@@ -99,7 +126,8 @@ final class AcceptedLeafNode extends LeafNode {
                 : null;
     }
 
-    private Credentials credentials(PeerInfo said) {
+    @Override
+    public Credentials credentials() {
         TlsInfo tls = connection().tls();
         return new Credentials(
                 said.text("user"),
@@ -108,7 +136,7 @@ final class AcceptedLeafNode extends LeafNode {
                 said.text("nkey"),
                 said.text("sig"),
                 said.text("jwt"),
-                null,
+                said.text("proxy_sig"),
                 nonce,
                 type,
                 tls == null ? List.of() : tls.peerCertificates(),
@@ -118,47 +146,32 @@ final class AcceptedLeafNode extends LeafNode {
                         said.text("name"),
                         null,
                         said.text("version"),
-                        0));
+                        said.number("protocol"),
+                        tls == null ? null : tls.details()));
     }
 
-    private void signedIn(PeerInfo said, @Nullable AuthResult result, @Nullable Throwable failure) {
-        decided();
-        if (isClosing()) {
-            return;
-        }
-        if (result instanceof AuthResult.Accepted accepted) {
-            String refusal = refusalOf(said);
-            if (refusal == null) {
-                bind(said, accepted.identity());
-            } else {
-                connection().fail(refusal, CloseReason.WRONG_PORT);
-                connection().flush();
-            }
-        } else {
-            String why = result instanceof AuthResult.Rejected rejected ? rejected.reason() : String.valueOf(failure);
-            nodes().log().error(connection().label() + "authentication error: " + why);
-            connection().fail(ProtocolError.AUTHORIZATION_VIOLATION);
-            connection().flush();
-        }
-    }
-
-    private void bind(PeerInfo said, UserIdentity user) {
+    @Override
+    public void admitted(UserIdentity user) {
+        String refusal = refusal();
         Account account = nodes().account(user.accountName());
-        if (account == null) {
+        if (refusal != null) {
+            connection().fail(refusal, CloseReason.WRONG_PORT);
+        } else if (account == null) {
             connection().fail(ProtocolError.FAILED_ACCOUNT_REGISTRATION);
-            connection().flush();
-            return;
-        }
-        if (!nodes().tryCount(account, account.limits().maxLeafNodes())) {
+        } else if (!nodes().tryCount(account, account.limits().maxLeafNodes())) {
             connection()
                     .fail(
                             "maximum account active leafnode connections exceeded",
                             CloseReason.MAX_ACCOUNT_CONNECTIONS_EXCEEDED);
-            connection().flush();
-            return;
+        } else {
+            bind(user, account);
         }
-        Permissions granted = user.permissions();
-        PermissionOptions allowed = granted == null ? PermissionOptions.allowAll() : granted.options();
+    }
+
+    private void bind(UserIdentity user, Account account) {
+        announced = user.permissions();
+        useLimits(user, account);
+        PermissionOptions allowed = announced == null ? PermissionOptions.allowAll() : announced.options();
         SubjectRules wanted = LeafRules.with(allowed.subscribe(), said.texts("deny_pub"));
         connection()
                 .send(introduction()
@@ -175,29 +188,69 @@ final class AcceptedLeafNode extends LeafNode {
                 said.text("remote_account"),
                 said.is("is_hub"),
                 nodes().options().isolates() || said.is("isolate"),
-                new LeafRules(wanted, allowed.publish(), permitsOf(granted), account.isSystem(), said.is("is_hub"))));
-        login = new LeafLogin(connection(), nodes(), user);
-        checkLogin();
-        connection().resumeDecoding();
+                new LeafRules(
+                        wanted,
+                        allowed.publish(),
+                        ResponsePermits.of(announced, nodes().clock()),
+                        account.isSystem(),
+                        said.is("is_hub"))));
+        events.loggedIn(said, user);
+        refresh(); // a change before it was among the established connections has not reached it
     }
 
-    private @Nullable ResponsePermits permitsOf(@Nullable Permissions granted) {
-        ResponseOptions responses = granted == null ? null : granted.responses();
-        return responses == null ? null : new ResponsePermits(responses, nodes().clock()::nanoTime);
+    private void useLimits(UserIdentity user, Account account) {
+        AccountLimits ofAccount = account.limits();
+        maxPayload = smaller(
+                nodes().maxPayload(),
+                smaller(ofAccount.maxPayload(), user.limits().maxPayload()));
+        maxSubscriptions = smaller(
+                nodes().maxSubscriptions(),
+                smaller(ofAccount.maxSubscriptions(), user.limits().maxSubscriptions()));
     }
 
-    /** Ends the connection unless its user may still be in. */
-    void checkLogin() {
-        if (login != null && !isClosing()) {
-            login.check();
+    /** The configuration or an account has changed. */
+    void refresh() {
+        authentication.refresh();
+    }
+
+    /** A leaf node learns its permissions at the login only, so it has to log in again to get others. */
+    @Override
+    public void readmitted(UserIdentity user) {
+        useLimits(user, Objects.requireNonNull(peer()).account());
+        if (!Permissions.areSame(announced, user.permissions())) {
+            nodes().log()
+                    .info(connection().label() + "The permissions of " + user.logName()
+                            + " have changed: the leaf node has to log in again");
+            connection().close(CloseReason.AUTHENTICATION_FAILURE);
+        } else if (maxSubscriptions >= 0 && subscriptionCount() > maxSubscriptions) {
+            connection().fail(ProtocolError.MAX_SUBSCRIPTIONS.text(), CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED);
         }
     }
 
     @Override
-    public void ended(CloseReason reason) {
-        if (login != null) {
-            login.end();
+    public void rejected(AuthResult.Rejected rejection) {
+        Refusal refusal = rejection.refusal();
+        if (refusal.error() == ProtocolError.AUTHORIZATION_VIOLATION) {
+            nodes().log().error(connection().label() + rejection.reason());
         }
+        events.rejected(said, credentials().displayName(), rejection);
+        connection().fail(refusal.error().text(), refusal.closeReason());
+    }
+
+    @Override
+    public void resume() {
+        connection().resumeDecoding();
+    }
+
+    @Override
+    public void onLoop(Runnable task) {
+        connection().loop().tryExecute(task);
+    }
+
+    @Override
+    public void ended(CloseReason reason) {
+        authentication.end();
+        events.ended(reason);
         super.ended(reason);
     }
 }

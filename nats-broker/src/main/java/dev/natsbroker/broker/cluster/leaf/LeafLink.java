@@ -146,7 +146,7 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
             return peer.isHub() ? Obstacle.PUBLISH_DENIED : Obstacle.SUBSCRIPTION_DENIES;
         }
         // The headers of a trace make a message longer, and one that is too long would end the connection.
-        return message.bodyLength() > node.maxPayload() ? Obstacle.TOO_LARGE : null;
+        return message.bodyLength() > node.nodes().maxPayload() ? Obstacle.TOO_LARGE : null;
     }
 
     @Override
@@ -219,10 +219,12 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
         }
     }
 
-    /** A trace must not publish for a leaf node what it may not publish itself. */
+    /** A trace must not publish for a leaf node what it may not publish itself. Only a hub that this server has chosen is trusted. */
     private boolean mayHaveReports(Trace trace) {
         byte[] subject = trace.destination();
-        return peer.isHub() || trace.isOfAccount() || LeafNode.mayReceive(peer, subject, 0, subject.length);
+        return peer.isHub() && node.isSolicited()
+                || trace.isOfAccount()
+                || LeafNode.mayReceive(peer, subject, 0, subject.length);
     }
 
     private void publish(Message message, Router router, @Nullable Trace trace) {
@@ -235,6 +237,11 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
         if (goesOn) {
             router.publish(message, receivers, isMapped ? mappedSource : source, trace);
         }
+    }
+
+    /** Whether the other server has said before that somebody listens to this. */
+    boolean has(PeerInterest said) {
+        return remote.has(new InterestKey(said.subject(), said.queue(), origin));
     }
 
     /** So many listen there. */

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.cluster.Announcer;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerSession;
+import dev.natsbroker.broker.config.AccountLimits;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.PeerGrammar;
@@ -111,9 +112,27 @@ abstract class LeafNode implements PeerSession {
             return;
         }
         byte[] queue = interest.queue();
-        if (queue == null || peer.rules().mayServe(interest.subject(), queue)) {
+        if (queue != null && !peer.rules().mayServe(interest.subject(), queue)) {
+            return;
+        }
+        int max = maxSubscriptions();
+        if (max >= 0 && subscriptionCount() >= max && !established.has(interest)) {
+            nodes.log().error(connection.label() + ProtocolError.MAX_SUBSCRIPTIONS.text());
+            connection.send(ProtocolError.MAX_SUBSCRIPTIONS.line());
+        } else {
             established.set(interest);
         }
+    }
+
+    /** How many subscriptions the other server may have here; negative for no limit. */
+    int maxSubscriptions() {
+        return AccountLimits.UNLIMITED;
+    }
+
+    /** How many it has. */
+    int subscriptionCount() {
+        LeafLink established = link;
+        return established == null ? 0 : established.remote().size();
     }
 
     /** A leaf node must not ask for a subject that it may not have; what it has of a wildcard is looked at message by message. */

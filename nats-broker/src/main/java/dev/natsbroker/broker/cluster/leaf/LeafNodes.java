@@ -2,7 +2,7 @@ package dev.natsbroker.broker.cluster.leaf;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Accounts;
-import dev.natsbroker.broker.auth.Authenticator;
+import dev.natsbroker.broker.auth.ConnectionAdmission;
 import dev.natsbroker.broker.cluster.Dialer;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerHost;
@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +59,7 @@ public final class LeafNodes {
     private volatile List<LeafRemote> remotes = List.of();
     private volatile List<String> urls = List.of();
     private volatile List<String> urlsOfOthers = List.of();
-    private volatile Consumer<Account> onLeafNode = account -> {};
+    private volatile LeafWatcher watcher = LeafWatcher.NONE;
     private volatile List<String> webSocketUrlsOfOthers = List.of();
     private volatile boolean isStopped;
     private int nextLoop;
@@ -90,14 +91,17 @@ public final class LeafNodes {
         tls = changed;
     }
 
-    /** From now on {@code listener} gets the account of each leaf node that this server becomes the hub of; on an event loop. */
-    public void watch(Consumer<Account> listener) {
-        onLeafNode = listener;
+    /** Notifies {@code newWatcher}, and nobody else, of leaf nodes that come and go from now on. */
+    public void watch(LeafWatcher newWatcher) {
+        watcher = newWatcher;
     }
 
-    /** Accounts may have changed: ends the connections whose users were revoked. */
-    void checkLogins() {
-        forEachAccepted(AcceptedLeafNode::checkLogin);
+    /** The configuration or an account has changed: those who have logged in here are held against it. */
+    void refreshLogins() {
+        forEachAccepted(node -> {
+            node.refresh();
+            node.connection().flush();
+        });
     }
 
     private void forEachAccepted(Consumer<AcceptedLeafNode> action) {
@@ -126,8 +130,12 @@ public final class LeafNodes {
         return settings.options();
     }
 
-    Authenticator authenticator() {
-        return settings.authenticator().get();
+    Supplier<ConnectionAdmission> admission() {
+        return settings.admission();
+    }
+
+    LeafWatcher watcher() {
+        return watcher;
     }
 
     /** Whether a server of {@code cluster} belongs to this one's cluster. */
@@ -152,6 +160,10 @@ public final class LeafNodes {
 
     int maxPayload() {
         return settings.maxPayload();
+    }
+
+    int maxSubscriptions() {
+        return settings.maxSubscriptions();
     }
 
     /** Where the decoder of {@code loop} shows the queue groups that a message is for. */
@@ -258,7 +270,7 @@ public final class LeafNodes {
         }
         open.add(node);
         if (!node.isSolicited() || !peer.isHub()) {
-            onLeafNode.accept(peer.account());
+            watcher.extended(peer.account());
         }
         accounts.leafNodesChanged(peer.account());
         host.log()

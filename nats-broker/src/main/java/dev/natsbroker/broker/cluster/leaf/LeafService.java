@@ -2,12 +2,13 @@ package dev.natsbroker.broker.cluster.leaf;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Accounts;
-import dev.natsbroker.broker.auth.Authenticator;
+import dev.natsbroker.broker.auth.ConnectionAdmission;
 import dev.natsbroker.broker.auth.CredentialsFile;
 import dev.natsbroker.broker.cluster.PeerHost;
 import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerLimits;
 import dev.natsbroker.broker.cluster.PeerPort;
+import dev.natsbroker.broker.config.AccountLimits;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.LeafNodeOptions;
 import dev.natsbroker.broker.config.LeafRemoteOptions;
@@ -49,7 +50,7 @@ public final class LeafService implements AutoCloseable {
      * Opens the port if there is one; others are served, and connected to, from {@link #start} on.
      *
      * @param self what the server says of itself to all other servers
-     * @param authenticator knows who may connect; another one after a reload
+     * @param admission decides who may connect; another one after each change
      * @param cluster the name of this server's cluster; null if it stands alone
      * @throws BindFailedException if the address cannot be listened on
      * @throws IllegalArgumentException if a file or a key that the options name is of no use
@@ -60,7 +61,7 @@ public final class LeafService implements AutoCloseable {
             Accounts accounts,
             Network network,
             PeerHost host,
-            Supplier<Authenticator> authenticator,
+            Supplier<ConnectionAdmission> admission,
             Supplier<@Nullable String> cluster) {
         LeafNodeOptions leafs = options.leafNodes();
         PeerPort port = leafs.port() == 0 ? null : PeerPort.open(leafs.host(), leafs.port(), network);
@@ -69,6 +70,7 @@ public final class LeafService implements AutoCloseable {
                 .with("port", port == null ? 0 : port.address().getPort())
                 .with("jetstream", options.jetStream().enabled())
                 .with("domain", domain == null ? "" : domain);
+        int maxSubscriptions = options.limits().maxSubscriptions();
         LeafNodes nodes = new LeafNodes(
                 host,
                 accounts,
@@ -77,11 +79,12 @@ public final class LeafService implements AutoCloseable {
                 new LeafSettings(
                         leafs,
                         info,
-                        authenticator,
+                        admission,
                         cluster,
                         limits(options),
                         options.limits().maxControlLineBytes(),
-                        options.limits().maxPayloadBytes()),
+                        options.limits().maxPayloadBytes(),
+                        maxSubscriptions > 0 ? maxSubscriptions : AccountLimits.UNLIMITED),
                 tlsOfPort(options, host));
         return new LeafService(
                 port,
@@ -112,7 +115,7 @@ public final class LeafService implements AutoCloseable {
         remotes.forEach(remote -> ofRemotes.put(remote, tlsOf(remote.options(), host)));
         return () -> {
             nodes.use(ofPort);
-            nodes.checkLogins();
+            nodes.refreshLogins();
             ofRemotes.forEach(LeafRemote::use);
         };
     }

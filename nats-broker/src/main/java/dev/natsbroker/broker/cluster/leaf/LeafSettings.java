@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.cluster.leaf;
 
-import dev.natsbroker.broker.auth.Authenticator;
+import dev.natsbroker.broker.auth.ConnectionAdmission;
 import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerLimits;
 import dev.natsbroker.broker.config.LeafNodeOptions;
@@ -12,17 +12,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param options the configuration
  * @param info what the server says of itself to all other servers
- * @param authenticator knows who may connect; another one after a reload
+ * @param admission decides who may connect; another one after each change
  * @param cluster the name of this server's cluster; null if it stands alone
  * @param limits how long a connection may take for what it does
  * @param maxControlLine the limit for control lines of clients, in bytes
  * @param maxPayload the limit for headers and payload of a message, in bytes
+ * @param maxSubscriptions the limit for the subscriptions of a connection; negative for none
  */
 record LeafSettings(
         LeafNodeOptions options,
         PeerInfo info,
-        Supplier<Authenticator> authenticator,
+        Supplier<ConnectionAdmission> admission,
         Supplier<@Nullable String> cluster,
         PeerLimits limits,
         int maxControlLine,
-        int maxPayload) {}
+        int maxPayload,
+        int maxSubscriptions) {}

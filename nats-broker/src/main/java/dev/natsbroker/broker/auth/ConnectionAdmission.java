@@ -1,0 +1,111 @@
+package dev.natsbroker.broker.auth;
+
+import dev.natsbroker.broker.auth.AuthResult.Refusal;
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.ConnectionType;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one place that admits a connection, be it of a client, a WebSocket client or a leaf node. A peer is rejected unless a rule of its port's
+ * {@link PortPolicy} admits it. Immutable; a reload or a changed account makes a new one, and each {@link Authentication} then asks that.
+ */
+public final class ConnectionAdmission {
+    private record Port(PortPolicy policy, Authenticator authenticator, LoginRequirements requirements) {}
+
+    private final Map<ConnectionType, Port> ports = new EnumMap<>(ConnectionType.class);
+    private final TrustedProxies proxies;
+    private final Executor slow;
+
+    /**
+     * @param delegation puts the auth callout or the operator, if there is one, before the configured users of a port
+     * @param slow runs checks of passwords and signatures that take milliseconds
+     * @throws IllegalArgumentException when permissions or the {@code no_auth_user} cannot be used
+     */
+    public ConnectionAdmission(
+            BrokerOptions options, Function<ConfiguredAuthenticator, Authenticator> delegation, Executor slow) {
+        this.proxies = new TrustedProxies(options.listen().trustedProxies());
+        this.slow = slow;
+        for (PortPolicy policy : new PortPolicies(options).all()) {
+            ConfiguredAuthenticator configured = new ConfiguredAuthenticator(policy, slow);
+            Authenticator authenticator = policy.hasOwnUsers() ? configured : delegation.apply(configured);
+            LoginRequirements ofUsers = authenticator.requirements();
+            ports.put(
+                    policy.type(), new Port(policy, authenticator, proxies.isEmpty() ? ofUsers : ofUsers.withNonce()));
+        }
+    }
+
+    /** What connections of this type have to do. */
+    public LoginRequirements requirementsOf(ConnectionType type) {
+        return portOf(type).requirements();
+    }
+
+    /** Decides about a peer that logs in. Does not block. */
+    public CompletionStage<AuthResult> admit(Credentials credentials) {
+        if (proxies.isEmpty() || credentials.proxySig() == null) {
+            return admit(credentials, null);
+        }
+        return CompletableFuture.supplyAsync(() -> proxies.signerOf(credentials), slow)
+                .thenCompose(proxy -> proxy == null
+                        ? CompletableFuture.completedFuture(
+                                credentials.rejected("proxy is not trusted", Refusal.PROXY_NOT_TRUSTED))
+                        : admit(credentials, proxy));
+    }
+
+    private CompletionStage<AuthResult> admit(Credentials credentials, @Nullable String proxy) {
+        return portOf(credentials.type())
+                .authenticator()
+                .authenticate(credentials)
+                .thenApply(result -> through(proxy, credentials, result));
+    }
+
+    /** Decides whether a peer stays that an earlier admission has admitted as {@code known}, and with which rights. Does not block. */
+    public CompletionStage<AuthResult> readmit(Credentials credentials, UserIdentity known) {
+        Port port = portOf(credentials.type());
+        String proxy = known.proxy();
+        if (proxy != null && !proxies.trusts(proxy)) {
+            return CompletableFuture.completedFuture(ended(known, Refusal.PROXY_NOT_TRUSTED));
+        }
+        if (!PinnedCertificates.allow(port.policy().pinnedCerts(), credentials.certs())) {
+            return CompletableFuture.completedFuture(ended(known, Refusal.CREDENTIALS));
+        }
+        return port.authenticator()
+                .reauthenticate(credentials, known)
+                .thenApply(result -> inSameAccount(known, through(proxy, credentials, result)));
+    }
+
+    private Port portOf(ConnectionType type) {
+        return Objects.requireNonNull(ports.get(type), "no port serves this type of connection");
+    }
+
+    private static AuthResult through(@Nullable String proxy, Credentials credentials, AuthResult result) {
+        if (!(result instanceof AuthResult.Accepted accepted)) {
+            return result;
+        }
+        if (proxy != null) {
+            return new AuthResult.Accepted(accepted.identity().through(proxy));
+        }
+        return accepted.identity().proxyRequired()
+                ? credentials.rejected("proxy connection required", Refusal.PROXY_REQUIRED)
+                : result;
+    }
+
+    /** Subscriptions cannot move to another account, so the peer has to log in again. */
+    private static AuthResult inSameAccount(UserIdentity known, AuthResult result) {
+        if (result instanceof AuthResult.Rejected rejected) {
+            return rejected.serviceAccount() == null ? ended(known, rejected.refusal()) : rejected;
+        }
+        String account = ((AuthResult.Accepted) result).identity().accountName();
+        return account.equals(known.accountName()) ? result : ended(known, Refusal.CREDENTIALS);
+    }
+
+    private static AuthResult ended(UserIdentity known, Refusal refusal) {
+        return new AuthResult.Rejected("authentication no longer valid - " + known.logName(), refusal);
+    }
+}

@@ -1,0 +1,40 @@
+package dev.natsbroker.broker.auth;
+
+import dev.natsbroker.broker.config.ConnectionType;
+import java.util.Collection;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules by which one port admits connections.
+ *
+ * @param type the kind of connections that it serves
+ * @param users those who have a name or an NKey
+ * @param hasOwnUsers whether these belong to this port alone, so that no auth callout or operator is asked
+ * @param mapsCertificates whether the peer's certificate names its user ({@code verify_and_map})
+ * @param pinnedCerts digests of the only keys that certificates may have; empty for any
+ * @param singleUser the one user beside the table; null for none
+ * @param tokenHolder whoever knows the token; null if there is no token
+ * @param noAuthUser whom a peer without credentials becomes; null if it is rejected
+ * @param openAccount the account of every peer if the port is open; null if it is not. Nothing else opens a port.
+ */
+record PortPolicy(
+        ConnectionType type,
+        UserTable users,
+        boolean hasOwnUsers,
+        boolean mapsCertificates,
+        Collection<String> pinnedCerts,
+        @Nullable ConfiguredUser singleUser,
+        @Nullable ConfiguredUser tokenHolder,
+        @Nullable ConfiguredUser noAuthUser,
+        @Nullable String openAccount) {
+
+    LoginRequirements requirements() {
+        ConfiguredUser anonymous = noAuthUser;
+        return new LoginRequirements(
+                openAccount == null,
+                users.hasNkeys(),
+                anonymous != null && anonymous != ConfiguredUser.IMPLICIT,
+                openAccount != null || anonymous != null && !anonymous.isNkey() && anonymous.allows(type),
+                null);
+    }
+}

@@ -1,0 +1,40 @@
+package dev.natsbroker.broker.auth;
+
+/**
+ * What a peer proved when it logged in. Checking a hash or a signature takes milliseconds, so a reload does not repeat it: it compares what
+ * the new rules ask for with this.
+ */
+public sealed interface Proof {
+    /** Nothing was asked for. */
+    Proof NONE = new None();
+
+    /** See {@link #NONE}. */
+    record None() implements Proof {}
+
+    /** It knew the password or token that is configured as {@code configured}. */
+    record Secret(String configured) implements Proof {
+        @Override
+        public String toString() {
+            return "Secret";
+        }
+    }
+
+    /** It signed the nonce with the key of {@code nkey}. */
+    record Signature(String nkey) implements Proof {}
+
+    /** It showed a user JWT; a bearer does not sign the nonce. */
+    record Jwt(String text, boolean isNonceSigned) implements Proof {
+        @Override
+        public String toString() {
+            return "Jwt";
+        }
+    }
+
+    /** An auth callout answered with this user JWT. */
+    record Callout(String jwt) implements Proof {
+        @Override
+        public String toString() {
+            return "Callout";
+        }
+    }
+}

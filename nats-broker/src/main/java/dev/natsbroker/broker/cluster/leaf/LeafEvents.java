@@ -1,0 +1,69 @@
+package dev.natsbroker.broker.cluster.leaf;
+
+import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.auth.AuthResult;
+import dev.natsbroker.broker.auth.UserIdentity;
+import dev.natsbroker.broker.cluster.PeerConnection;
+import dev.natsbroker.broker.cluster.PeerFigures;
+import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.message.OriginInfo;
+import dev.natsbroker.broker.message.SignedUser;
+import dev.natsbroker.broker.protocol.CloseReason;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Tells the {@link LeafWatcher} of one leaf node that has connected to this server. Owned by the connection's event loop. */
+final class LeafEvents {
+    private final PeerConnection connection;
+    private final LeafNodes nodes;
+    /** The leaf node as events show it; null until its login is decided. */
+    private @Nullable OriginInfo origin;
+
+    LeafEvents(PeerConnection connection, LeafNodes nodes) {
+        this.connection = connection;
+        this.nodes = nodes;
+    }
+
+    void loggedIn(PeerInfo said, UserIdentity user) {
+        origin = describe(said, user.accountName(), user.name(), user.signed());
+        nodes.watcher().loggedIn(origin);
+    }
+
+    /** @param user the name that it has said */
+    void rejected(PeerInfo said, @Nullable String user, AuthResult.Rejected rejection) {
+        if (origin == null) {
+            origin = describe(said, Account.DEFAULT_NAME, user, null);
+        }
+        String service = rejection.serviceAccount();
+        Account asked = service == null ? null : nodes.account(service);
+        if (asked != null) {
+            nodes.watcher().refusedByService(origin, asked, rejection.reason());
+        }
+    }
+
+    void ended(CloseReason reason) {
+        if (origin != null) {
+            nodes.watcher().closed(origin, figures(PeerInfo.empty()).traffic(), reason);
+        }
+    }
+
+    private OriginInfo describe(PeerInfo said, String account, @Nullable String user, @Nullable SignedUser signed) {
+        PeerFigures socket = figures(said);
+        return new OriginInfo(
+                socket.start(),
+                socket.ip(),
+                socket.id(),
+                OriginInfo.LEAF_NODE,
+                account,
+                user,
+                said.text("name"),
+                null,
+                said.text("version"),
+                0,
+                signed);
+    }
+
+    private PeerFigures figures(PeerInfo said) {
+        return connection.figures(said, 0, List.of());
+    }
+}

@@ -1,0 +1,68 @@
+package dev.natsbroker.broker.config;
+
+import dev.natsbroker.broker.config.conf.ConfigException;
+import dev.natsbroker.broker.config.conf.GoFormat;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the options that say who may connect against each other. */
+final class LoginCheck {
+    private final BrokerOptions options;
+
+    LoginCheck(BrokerOptions options) {
+        this.options = options;
+    }
+
+    /** Leaf nodes need accounts that exist. Those of an operator may come later. */
+    void requireValid() {
+        if (!options.authorization().operator().isEnabled()) {
+            requireAccount(options.leafNodes().account());
+            options.leafNodes().users().forEach(user -> requireAccount(user.account()));
+        }
+    }
+
+    private void requireAccount(@Nullable String name) {
+        if (name != null
+                && !name.equals(BrokerOptions.GLOBAL_ACCOUNT)
+                && !name.equals(options.effectiveSystemAccount())
+                && !options.accounts().containsKey(name)) {
+            throw new ConfigException(
+                    "cannot find local account " + GoFormat.quote(name) + " specified in leafnode authorization");
+        }
+    }
+
+    /** Options that do not do what they seem to. */
+    List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        AuthorizationOptions server = options.authorization();
+        LeafNodeOptions leafs = options.leafNodes();
+        if (!namesAnybody(server)) {
+            warnIfRequired(server.required(), "authorization", warnings);
+            AuthorizationOptions web = options.webSocket().authorization();
+            warnIfRequired(web.required() && !namesAnybody(web), "websocket authorization", warnings);
+            warnIfRequired(leafs.authRequired() && leafs.users().isEmpty(), "leafnodes authorization", warnings);
+        }
+        if (leafs.account() != null && (namesAnybody(server) || !leafs.users().isEmpty())) {
+            warnings.add("leafnodes authorization account " + GoFormat.quote(leafs.account())
+                    + " has no effect: leaf nodes log in as users, and get the account of their user");
+        }
+        return warnings;
+    }
+
+    private boolean namesAnybody(AuthorizationOptions rules) {
+        return rules.user() != null
+                || rules.token() != null
+                || rules.callout() != null
+                || rules.operator().isEnabled()
+                || options.allUsers().findAny().isPresent();
+    }
+
+    private static void warnIfRequired(boolean isRequired, String block, List<String> warnings) {
+        if (isRequired) {
+            warnings.add(
+                    block
+                            + " names no user and no token, so nobody can log in: add one, or remove the block to admit everybody");
+        }
+    }
+}

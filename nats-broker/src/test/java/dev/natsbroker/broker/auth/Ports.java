@@ -1,0 +1,33 @@
+package dev.natsbroker.broker.auth;
+
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.ConnectionType;
+import org.jspecify.annotations.Nullable;
+
+/** The rules of ports, for tests that need no server. */
+public final class Ports {
+    private Ports() {}
+
+    public static ConfiguredAuthenticator ofClients(BrokerOptions options) {
+        return of(options, ConnectionType.STANDARD);
+    }
+
+    static ConfiguredAuthenticator of(BrokerOptions options, ConnectionType type) {
+        PortPolicy policy = new PortPolicies(options)
+                .all().stream().filter(each -> each.type() == type).findFirst().orElseThrow();
+        return new ConfiguredAuthenticator(policy, Runnable::run);
+    }
+
+    static ConnectionAdmission admission(BrokerOptions options) {
+        return new ConnectionAdmission(options, users -> users, Runnable::run);
+    }
+
+    /** Who a peer is after a reload; null if it is rejected. */
+    static @Nullable UserIdentity readmitted(
+            ConnectionAdmission admission, Credentials credentials, UserIdentity known) {
+        return admission.readmit(credentials, known).toCompletableFuture().join()
+                        instanceof AuthResult.Accepted accepted
+                ? accepted.identity()
+                : null;
+    }
+}
