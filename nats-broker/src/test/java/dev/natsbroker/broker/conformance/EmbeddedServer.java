@@ -55,9 +55,10 @@ final class EmbeddedServer implements TestServer {
         return ConfigLoader.ofProcess(MappingCheck.NONE).loadText(conf, base).options();
     }
 
-    /** Takes over another configuration. */
-    void reload(String conf) {
+    @Override
+    public void reload(String conf) {
         broker.reload(options(conf));
+        LoopTurns.await(broker);
     }
 
     @Override

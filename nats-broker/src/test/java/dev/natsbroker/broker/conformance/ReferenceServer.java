@@ -196,6 +196,18 @@ public final class ReferenceServer implements TestServer {
         signal("-USR2");
     }
 
+    @Override
+    public void reload(String text) {
+        JsonNode before = ask("/varz").path("config_load_time");
+        try {
+            Files.writeString(conf, text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        signal("-HUP");
+        Await.until("the reload", () -> !ask("/varz").path("config_load_time").equals(before));
+    }
+
     /** Has the server read its configuration again, with {@code after} in the place of {@code before}; does not wait for it. */
     void reloadWith(String before, String after) throws IOException {
         Files.writeString(conf, Files.readString(conf).replace(before, after));

@@ -56,6 +56,9 @@ interface TestServer extends AutoCloseable {
     /** How many clients were cut off because they were too slow. */
     long slowConsumers();
 
+    /** Takes over another configuration; returns when open connections have been told. */
+    void reload(String conf);
+
     /** Begins lame duck mode. */
     void enterLameDuckMode();
 
