@@ -102,6 +102,8 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
                 RequestDetails.of(request.headers(), acceptor.options().cookies(), tls);
         LeafNodeAcceptor leafNodes = RequestCheck.isOfLeafNode(request) ? acceptor.leafNodes() : null;
         boolean browser = request.headers().get(HttpHeaderNames.USER_AGENT, "").startsWith(BROWSER);
+        // The request may offer several protocols, and Netty's handshaker takes no list.
+        request.headers().set(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET);
         channel.channel().config().setAutoRead(false); // what comes next is for handlers that are not there yet
         new WebSocketServerHandshaker13("", null, frames(masked, compression != null))
                 .handshake(

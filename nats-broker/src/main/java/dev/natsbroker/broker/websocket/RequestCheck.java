@@ -89,6 +89,9 @@ final class RequestCheck {
         if (!headers.contains(HttpHeaderNames.HOST)) {
             return "'Host' missing in request";
         }
+        if (headers.getAll(HttpHeaderNames.HOST).size() > 1) {
+            return "too many Host headers";
+        }
         if (!headers.containsValue(HttpHeaderNames.UPGRADE, "websocket", true)) {
             return "invalid value for header 'Upgrade'";
         }
@@ -116,6 +119,9 @@ final class RequestCheck {
     /** Only browsers send an origin, and only for them it says something. */
     private @Nullable String problemOfOrigin(HttpHeaders headers, boolean encrypted) {
         String text = headers.get(HttpHeaderNames.ORIGIN, "");
+        if (text.isEmpty()) {
+            text = headers.get(HttpHeaderNames.SEC_WEBSOCKET_ORIGIN, "");
+        }
         if (text.isEmpty() || !sameOrigin && allowedOrigins.isEmpty()) {
             return null;
         }

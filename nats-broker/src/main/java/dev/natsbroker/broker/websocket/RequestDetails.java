@@ -8,7 +8,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.cookie.Cookie;
 import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
 import io.netty.util.NetUtil;
-import java.util.Set;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads from the headers of a request what the connection needs later. */
@@ -16,7 +16,10 @@ final class RequestDetails {
     private RequestDetails() {}
 
     static WebRequest of(HttpHeaders headers, LoginCookies names, @Nullable TlsInfo tls) {
-        Set<Cookie> cookies = ServerCookieDecoder.LAX.decode(headers.get(HttpHeaderNames.COOKIE, ""));
+        // Proxies that take HTTP/2 pass on each cookie in a header of its own.
+        List<Cookie> cookies = headers.getAll(HttpHeaderNames.COOKIE).stream()
+                .flatMap(header -> ServerCookieDecoder.LAX.decodeAll(header).stream())
+                .toList();
         return new WebRequest(
                 value(cookies, names.user()),
                 value(cookies, names.password()),
@@ -26,11 +29,12 @@ final class RequestDetails {
                 tls);
     }
 
-    private static @Nullable String value(Set<Cookie> cookies, @Nullable String name) {
+    /** Of several cookies with one name the last counts, as with nats-server. */
+    private static @Nullable String value(List<Cookie> cookies, @Nullable String name) {
         return cookies.stream()
                 .filter(cookie -> cookie.name().equals(name))
                 .map(Cookie::value)
-                .findFirst()
+                .reduce((earlier, later) -> later)
                 .orElse(null);
     }
 

@@ -199,6 +199,18 @@ class WebSocketOptionsTest {
             }
         }
 
+        @ParameterizedTest
+        @CsvSource({"u=x, p=y, true", "u=x; p=z, p=y, true", "u=x; p=y, p=z, false", "a=b, u=x; p=z; p=y, true"})
+        void shouldReadAllCookieHeadersAndTakeTheLastOfAName(String first, String second, boolean accepted) {
+            try (TestServer server = start("user_cookie: u, pass_cookie: p, authorization { user: x, password: y }");
+                    WebSocketClient client =
+                            WebSocketClient.open(server.webSocketPort(), "Cookie: " + first, "Cookie: " + second)) {
+                client.sendConnect().send("PING\r\n");
+
+                client.expect(accepted ? "PONG\r\n" : "-ERR 'Authorization Violation'\r\n");
+            }
+        }
+
         @Test
         void shouldTakeTheTokenOfABearerFromACookie() {
             NKey operator = Tokens.key(NKey.Type.OPERATOR);
