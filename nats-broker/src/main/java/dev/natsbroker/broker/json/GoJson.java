@@ -9,6 +9,7 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoField;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.SerializableString;
 import tools.jackson.core.io.CharacterEscapes;
 import tools.jackson.core.io.SerializedString;
@@ -17,6 +18,7 @@ import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.core.util.DefaultIndenter;
 import tools.jackson.core.util.DefaultPrettyPrinter;
 import tools.jackson.core.util.Separators;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.PropertyNamingStrategies;
@@ -73,7 +75,14 @@ public final class GoJson {
         return MAPPER.readTree(json);
     }
 
-    /** The same as text, for instance a string in quotes, to be put between other JSON. */
+    /** Reads {@code json} token by token, for whoever has to see repeated keys; {@code readValueAsTree} takes a single value of it. */
+    public static JsonParser parser(byte[] json) {
+        return MAPPER.reader()
+                .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .createParser(json);
+    }
+
+    /** {@link #compact} as text, for instance a string in quotes, to be put between other JSON. */
     public static String compactText(Object value) {
         return new String(compact(value), StandardCharsets.UTF_8);
     }

@@ -1,140 +1,137 @@
 package dev.natsbroker.broker.jwt;
 
-import java.util.function.Predicate;
-import tools.jackson.databind.JsonNode;
+import static dev.natsbroker.broker.jwt.ClaimShape.BOOLEAN;
+import static dev.natsbroker.broker.jwt.ClaimShape.NUMBER;
+import static dev.natsbroker.broker.jwt.ClaimShape.STRING;
+import static dev.natsbroker.broker.jwt.ClaimShape.STRINGS;
 
-/** Checks the JSON types of the claims that the server reads: one of the wrong type would read as missing, which often allows everything. */
+import dev.natsbroker.broker.jwt.ClaimShape.Accumulated;
+import dev.natsbroker.broker.jwt.ClaimShape.Fields;
+import dev.natsbroker.broker.jwt.ClaimShape.ListOf;
+import dev.natsbroker.broker.jwt.ClaimShape.MapOf;
+import dev.natsbroker.broker.jwt.ClaimShape.Resettable;
+import dev.natsbroker.broker.jwt.ClaimShape.Scalar;
+import dev.natsbroker.broker.jwt.ClaimShape.StringOr;
+import tools.jackson.core.JsonToken;
+
+/** The claims that the server reads, for each kind and version of JWT. A claim that is not listed here is not in a {@link Token}. */
 final class ClaimShapes {
-    /** What a claim has to be, unless it is missing or null. */
-    private enum Shape {
-        OBJECT("a JSON object", JsonNode::isObject),
-        ARRAY("a JSON array", JsonNode::isArray),
-        STRING("a JSON string", JsonNode::isString),
-        BOOLEAN("a JSON boolean", JsonNode::isBoolean),
-        NUMBER("a whole JSON number of at most 64 bits", value -> value.isIntegralNumber() && value.canConvertToLong()),
-        POSITION("the number of a token", value -> value.isIntegralNumber() && value.canConvertToInt()),
-        NETWORKS("a JSON array or string", value -> value.isArray() || value.isString()),
-        SHARED_KIND("\"stream\" or \"service\"", value -> value.asString("").matches("(?i)stream|service")),
-        SIGNING_KEY(
-                "a public key, or an object of the kind \"user_scope\"",
-                value -> value.isString() || value.path("kind").asString("").equals("user_scope"));
+    static final Fields HEADER = Fields.NONE.with(STRING, "typ", "alg");
 
-        private final String description;
+    /** What tells the kind and the version. */
+    static final Fields IDENTIFICATION = Fields.NONE
+            .with(STRING, "type")
+            .with(Fields.NONE.with(STRING, "type").with(NUMBER, "version"), "nats");
 
-        @SuppressWarnings("ImmutableEnumChecker") // none of them has a state
-        private final Predicate<JsonNode> fits;
+    private static final Fields REGISTERED =
+            Fields.NONE.with(STRING, "iss", "sub", "aud", "name").with(NUMBER, "iat", "nbf", "exp");
 
-        Shape(String description, Predicate<JsonNode> fits) {
-            this.description = description;
-            this.fits = fits;
-        }
-    }
+    /** In {@code nats} since version 2, beside it before. */
+    private static final Fields MOVED = Fields.NONE.with(STRINGS, "tags").with(STRING, "issuer_account");
+
+    private static final ClaimShape ANYTHING = new Scalar("JSON", value -> true);
+    private static final ClaimShape SHARED_KIND =
+            new Scalar("\"stream\" or \"service\"", value -> value.asString("").matches("(?i)stream|service"));
+    private static final ClaimShape POSITION =
+            new Scalar("the number of a token", value -> value.isIntegralNumber() && value.canConvertToInt());
+    private static final ClaimShape SAMPLING = new Scalar(
+            "a percentage or \"headers\"",
+            value -> value.isIntegralNumber() || value.asString("").equalsIgnoreCase("headers"));
+    private static final ClaimShape REVOCATIONS = new MapOf(NUMBER);
+    private static final Fields CONNECTION_LIMITS = Fields.NONE.with(NUMBER, "subs", "data", "payload");
+
+    private static final Fields PERMISSIONS = Fields.NONE
+            .with(Fields.NONE.with(STRINGS, "allow", "deny"), "pub", "sub")
+            .with(new Resettable(Fields.NONE.with(NUMBER, "max", "ttl")), "resp");
+
+    private static final Fields USER_V1 = PERMISSIONS
+            .with(CONNECTION_LIMITS)
+            .with(new StringOr(STRINGS, JsonToken.START_ARRAY, "a JSON array or string", value -> true), "src")
+            .with(new ListOf(Fields.NONE.with(STRING, "start", "end")), "times")
+            .with(STRING, "times_location")
+            .with(BOOLEAN, "bearer_token");
+
+    private static final Fields USER =
+            USER_V1.with(BOOLEAN, "proxy_required").with(STRINGS, "allowed_connection_types");
+
+    private static final Fields OPERATOR_V1 =
+            Fields.NONE.with(STRINGS, "signing_keys").with(STRING, "system_account");
+
+    private static final Fields OPERATOR =
+            OPERATOR_V1.with(BOOLEAN, "strict_signing_key_usage").with(STRING, "assert_server_version");
+
+    private static final Fields IMPORT = Fields.NONE
+            .with(SHARED_KIND, "type")
+            .with(STRING, "account", "subject", "local_subject", "to", "token")
+            .with(BOOLEAN, "share", "allow_trace");
+
+    private static final Fields EXPORT = Fields.NONE
+            .with(SHARED_KIND, "type")
+            .with(STRING, "subject", "response_type")
+            .with(BOOLEAN, "token_req", "allow_trace")
+            .with(NUMBER, "response_threshold")
+            .with(POSITION, "account_token_position")
+            .with(new Resettable(Fields.NONE.with(SAMPLING, "sampling").with(STRING, "results")), "service_latency")
+            .with(REVOCATIONS, "revocations");
+
+    private static final Fields ACCOUNT_LIMITS = CONNECTION_LIMITS
+            .with(NUMBER, "imports", "exports", "conn", "leaf")
+            .with(BOOLEAN, "wildcards", "disallow_bearer");
+
+    private static final Fields JETSTREAM_LIMITS = Fields.NONE
+            .with(NUMBER, "mem_storage", "disk_storage", "streams", "consumer", "max_ack_pending")
+            .with(NUMBER, "mem_max_stream_bytes", "disk_max_stream_bytes")
+            .with(BOOLEAN, "max_bytes_required");
+
+    private static final ClaimShape SIGNING_KEY = new StringOr(
+            Fields.NONE.with(STRING, "kind", "key").with(USER, "template"),
+            JsonToken.START_OBJECT,
+            "a public key, or an object of the kind \"user_scope\"",
+            scope -> scope.path("kind").asString("").equals("user_scope"));
+
+    private static final Fields DESTINATION =
+            Fields.NONE.with(STRING, "subject", "cluster").with(NUMBER, "weight");
+
+    private static final Fields ACCOUNT_V1 = Fields.NONE
+            .with(new ListOf(new Resettable(IMPORT)), "imports")
+            .with(new ListOf(new Resettable(EXPORT)), "exports")
+            .with(ACCOUNT_LIMITS, "limits")
+            .with(STRINGS, "signing_keys")
+            .with(REVOCATIONS, "revocations");
+
+    private static final Fields ACCOUNT = ACCOUNT_V1
+            .with(ACCOUNT_LIMITS.with(JETSTREAM_LIMITS).with(new MapOf(JETSTREAM_LIMITS), "tiered_limits"), "limits")
+            .with(new Accumulated(SIGNING_KEY), "signing_keys")
+            .with(PERMISSIONS, "default_permissions")
+            .with(new MapOf(new ListOf(DESTINATION)), "mappings")
+            .with(Fields.NONE.with(STRINGS, "auth_users", "allowed_accounts").with(STRING, "xkey"), "authorization")
+            .with(new Resettable(Fields.NONE.with(STRING, "dest").with(NUMBER, "sampling")), "trace");
+
+    private static final Fields ACTIVATION_V1 =
+            Fields.NONE.with(STRING, "subject").with(SHARED_KIND, "type");
+
+    private static final Fields ACTIVATION = Fields.NONE.with(STRING, "subject").with(SHARED_KIND, "kind");
+
+    private static final Fields RESPONSE = Fields.NONE.with(STRING, "jwt", "error");
 
     private ClaimShapes() {}
 
-    /** @throws InvalidTokenException if one of a token's claims has the wrong type */
-    static void require(JsonNode claims) {
-        require(claims, Shape.NUMBER, "iat", "nbf", "exp");
-        require(claims, Shape.STRING, "aud", "name");
-        JsonNode nats = claims.path("nats");
-        requireArrays(nats, Shape.STRING, "tags");
-        require(nats, Shape.STRING, "issuer_account");
-        requireOfOperator(nats);
-        requireOfAccount(nats);
-        requireOfUser(nats);
-        require(nats, Shape.STRING, "subject", "kind"); // of an activation
-        require(nats, Shape.STRING, "error", "jwt"); // of the answer of a service
+    static Fields of(Token.Kind kind, boolean isVersion1) {
+        return switch (kind) {
+            case OPERATOR -> isVersion1 ? version1(OPERATOR_V1) : version2(OPERATOR);
+            case ACCOUNT -> isVersion1 ? version1(ACCOUNT_V1) : version2(ACCOUNT);
+            case USER -> isVersion1 ? version1(USER_V1) : version2(USER);
+            case ACTIVATION -> isVersion1 ? version1(ACTIVATION_V1) : version2(ACTIVATION);
+            case AUTHORIZATION_RESPONSE -> version2(RESPONSE);
+            case GENERIC -> REGISTERED.with(new MapOf(ANYTHING), "nats");
+        };
     }
 
-    private static void requireOfOperator(JsonNode operator) {
-        require(operator, Shape.BOOLEAN, "strict_signing_key_usage");
-        require(operator, Shape.STRING, "system_account");
+    private static Fields version1(Fields nats) {
+        return REGISTERED.with(MOVED).with(nats, "nats");
     }
 
-    private static void requireOfAccount(JsonNode account) {
-        require(account, Shape.OBJECT, "limits", "default_permissions", "authorization", "mappings", "trace");
-        requireOfLimits(account.path("limits"));
-        requireOfUser(account.path("default_permissions"));
-        requireArrays(account.path("authorization"), Shape.STRING, "auth_users", "allowed_accounts");
-        require(account.path("authorization"), Shape.STRING, "xkey");
-        requireMembers(account, Shape.ARRAY, "mappings");
-        requireRevocations(account);
-        requireArrays(account, Shape.OBJECT, "imports", "exports");
-        account.path("imports").forEach(ClaimShapes::requireOfImport);
-        account.path("exports").forEach(ClaimShapes::requireOfExport);
-        requireArrays(account, Shape.SIGNING_KEY, "signing_keys");
-        for (JsonNode key : account.path("signing_keys")) {
-            require(key, Shape.STRING, "key");
-            require(key, Shape.OBJECT, "template");
-            requireOfUser(key.path("template"));
-        }
-    }
-
-    private static void requireOfImport(JsonNode imported) {
-        require(imported, Shape.SHARED_KIND, "type");
-        require(imported, Shape.STRING, "account", "subject", "local_subject", "to", "token");
-        require(imported, Shape.BOOLEAN, "share", "allow_trace");
-    }
-
-    private static void requireOfExport(JsonNode export) {
-        require(export, Shape.SHARED_KIND, "type");
-        require(export, Shape.STRING, "subject", "response_type");
-        require(export, Shape.BOOLEAN, "token_req", "allow_trace");
-        require(export, Shape.NUMBER, "response_threshold");
-        require(export, Shape.POSITION, "account_token_position");
-        require(export, Shape.OBJECT, "service_latency");
-        requireRevocations(export);
-    }
-
-    private static void requireRevocations(JsonNode parent) {
-        require(parent, Shape.OBJECT, "revocations");
-        requireMembers(parent, Shape.NUMBER, "revocations");
-    }
-
-    private static void requireOfLimits(JsonNode limits) {
-        require(limits, Shape.NUMBER, "subs", "data", "payload", "imports", "exports", "conn", "leaf");
-        require(limits, Shape.NUMBER, "mem_storage", "disk_storage", "streams", "consumer", "max_ack_pending");
-        require(limits, Shape.NUMBER, "mem_max_stream_bytes", "disk_max_stream_bytes");
-        require(limits, Shape.BOOLEAN, "wildcards", "disallow_bearer", "max_bytes_required");
-        require(limits, Shape.OBJECT, "tiered_limits");
-        requireMembers(limits, Shape.OBJECT, "tiered_limits");
-        limits.path("tiered_limits").forEach(ClaimShapes::requireOfLimits);
-    }
-
-    private static void requireOfUser(JsonNode user) {
-        require(user, Shape.NUMBER, "subs", "data", "payload");
-        require(user, Shape.BOOLEAN, "bearer_token", "proxy_required");
-        require(user, Shape.OBJECT, "pub", "sub", "resp");
-        requireArrays(user.path("pub"), Shape.STRING, "allow", "deny");
-        requireArrays(user.path("sub"), Shape.STRING, "allow", "deny");
-        require(user.path("resp"), Shape.NUMBER, "max", "ttl");
-        requireArrays(user, Shape.STRING, "allowed_connection_types");
-        requireArrays(user, Shape.OBJECT, "times");
-        require(user, Shape.STRING, "times_location");
-        require(user, Shape.NETWORKS, "src");
-        requireMembers(user, Shape.STRING, "src");
-    }
-
-    private static void require(JsonNode parent, Shape shape, String... names) {
-        for (String name : names) {
-            requireShape(parent.path(name), shape, "the claim ", name);
-        }
-    }
-
-    private static void requireArrays(JsonNode parent, Shape ofMembers, String... names) {
-        require(parent, Shape.ARRAY, names);
-        requireMembers(parent, ofMembers, names);
-    }
-
-    private static void requireMembers(JsonNode parent, Shape shape, String... names) {
-        for (String name : names) {
-            parent.path(name).forEach(member -> requireShape(member, shape, "each member of the claim ", name));
-        }
-    }
-
-    private static void requireShape(JsonNode value, Shape shape, String what, String name) {
-        if (!value.isMissingNode() && !value.isNull() && !shape.fits.test(value)) {
-            throw new InvalidTokenException(what + name + " has to be " + shape.description);
-        }
+    private static Fields version2(Fields nats) {
+        return REGISTERED.with(nats.with(MOVED), "nats");
     }
 }

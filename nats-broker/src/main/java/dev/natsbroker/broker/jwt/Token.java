@@ -2,12 +2,9 @@ package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.auth.InvalidNKeyException;
 import dev.natsbroker.broker.auth.NKey;
-import dev.natsbroker.broker.json.GoJson;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -20,7 +17,7 @@ import tools.jackson.databind.JsonNode;
  * @param issuedAt when it was signed, in seconds since 1970
  * @param notBefore from when it holds, 0 for always
  * @param expires until when it holds, 0 for always
- * @param nats the fields that only NATS knows
+ * @param nats the fields that only NATS knows: those of {@link ClaimShapes}, in the form of version 2 whatever the version of the JWT
  */
 record Token(
         String issuer,
@@ -31,10 +28,9 @@ record Token(
         long notBefore,
         long expires,
         JsonNode nats) {
-    private static final String ALGORITHM = "ed25519-nkey";
     private static final int LENGTH_MAX = 1 << 20;
 
-    /** The kinds of tokens, with the key that each is about. */
+    /** The kinds of tokens, with the key that each is about, and the keys that may sign it. */
     enum Kind {
         OPERATOR(NKey.Type.OPERATOR),
         ACCOUNT(NKey.Type.ACCOUNT),
@@ -50,6 +46,26 @@ record Token(
         Kind(NKey.Type subject) {
             this.subject = subject;
         }
+
+        void requireType(String found) {
+            if (!found.equals(type()) && !(this == GENERIC && found.isEmpty())) {
+                throw new InvalidTokenException("expected a token of type " + type() + ", not "
+                        + (found.isEmpty() ? "one without type" : found));
+            }
+        }
+
+        private String type() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        private boolean maySign(String issuer) {
+            return switch (this) {
+                case OPERATOR -> NKey.isPublicKey(NKey.Type.OPERATOR, issuer);
+                case USER, AUTHORIZATION_RESPONSE -> NKey.isPublicKey(NKey.Type.ACCOUNT, issuer);
+                case ACCOUNT, ACTIVATION -> OPERATOR.maySign(issuer) || USER.maySign(issuer);
+                case GENERIC -> true;
+            };
+        }
     }
 
     /**
@@ -58,8 +74,13 @@ record Token(
      * @throws InvalidTokenException if it is no such token
      */
     static Token read(String text, Kind kind) {
-        Token token = readAgain(text, kind);
-        token.requireSignature(parts(text));
+        String[] parts = parts(text);
+        Claims claims = Claims.read(parts[0], parts[1], kind);
+        Token token = of(claims.json(), kind);
+        token.requireSignature(claims.signsHeader() ? parts[0] + '.' + parts[1] : parts[1], parts[2]);
+        if (!kind.maySign(token.issuer)) {
+            throw new InvalidTokenException("a token of type " + kind.type() + " cannot be signed by " + token.issuer);
+        }
         return token;
     }
 
@@ -84,20 +105,11 @@ record Token(
 
     /** Reads a token whose signature was found right before: checking it again for many clients would hold up their event loops. */
     static Token readAgain(String text, Kind kind) {
-        if (text.length() > LENGTH_MAX) {
-            throw new InvalidTokenException(
-                    "token size " + text.length() + " exceeds maximum of " + LENGTH_MAX + " bytes: token too large");
-        }
         String[] parts = parts(text);
-        if (parts.length != 3) {
-            throw new InvalidTokenException("expected 3 chunks");
-        }
-        JsonNode header = json(parts[0]);
-        if (!header.path("alg").asString("").equals(ALGORITHM)) {
-            throw new InvalidTokenException("the algorithm is not " + ALGORITHM);
-        }
-        JsonNode claims = json(parts[1]);
-        ClaimShapes.require(claims);
+        return of(Claims.read(parts[0], parts[1], kind).json(), kind);
+    }
+
+    private static Token of(JsonNode claims, Kind kind) {
         Token token = new Token(
                 claims.path("iss").asString(""),
                 claims.path("sub").asString(""),
@@ -112,24 +124,20 @@ record Token(
     }
 
     private static String[] parts(String text) {
-        return text.strip().split("\\.", -1);
-    }
-
-    private static JsonNode json(String part) {
-        try {
-            JsonNode node = GoJson.tree(Base64.getUrlDecoder().decode(part));
-            if (node.isObject()) {
-                return node;
-            }
-        } catch (IllegalArgumentException | JacksonException e) {
-            // below, with what is no object
+        if (text.length() > LENGTH_MAX) {
+            throw new InvalidTokenException(
+                    "token size " + text.length() + " exceeds maximum of " + LENGTH_MAX + " bytes: token too large");
         }
-        throw new InvalidTokenException("a part is no JSON object in base64");
+        String[] parts = text.strip().split("\\.", -1);
+        if (parts.length != 3) {
+            throw new InvalidTokenException("expected 3 chunks");
+        }
+        return parts;
     }
 
-    private void requireSignature(String[] parts) {
-        byte[] signature = NKey.decodeSignature(parts[2]);
-        byte[] signed = (parts[0] + '.' + parts[1]).getBytes(StandardCharsets.US_ASCII);
+    private void requireSignature(String signedText, String signatureText) {
+        byte[] signature = NKey.decodeSignature(signatureText);
+        byte[] signed = signedText.getBytes(StandardCharsets.US_ASCII);
         try {
             if (signature == null || !NKey.ofPublicKey(issuer).verify(signed, signature)) {
                 throw new InvalidTokenException("the signature is not that of the issuer");
@@ -140,11 +148,10 @@ record Token(
     }
 
     void requireKind(Kind kind) {
-        String found = nats.path("type").asString("");
-        boolean isOfKind = found.equalsIgnoreCase(kind.name()) || kind == Kind.GENERIC && found.isEmpty();
-        if (!isOfKind || !NKey.isPublicKey(kind.subject, subject)) {
-            throw new InvalidTokenException("expected a token of type "
-                    + kind.name().toLowerCase(Locale.ROOT) + ", not " + (found.isEmpty() ? "one without type" : found));
+        kind.requireType(nats.path("type").asString(""));
+        if (!NKey.isPublicKey(kind.subject, subject)) {
+            throw new InvalidTokenException("the subject of a token of type " + kind.type() + " has to be a public "
+                    + kind.subject.name().toLowerCase(Locale.ROOT) + " key");
         }
     }
 

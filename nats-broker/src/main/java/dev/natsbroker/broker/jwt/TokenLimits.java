@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.auth.UserLimits;
+import dev.natsbroker.broker.config.AccountLimits;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -11,22 +12,38 @@ final class TokenLimits {
     private TokenLimits() {}
 
     /**
+     * The limits of a user whom an auth callout has granted: 0 or nothing stands for no limit, since nats-server does not read them there.
+     *
      * @param expires when the user has to leave, in seconds since 1970; 0 for never
      * @param accountExpires the same for all users of its account
      */
     static UserLimits of(JsonNode claims, long expires, long accountExpires) {
+        UserLimits read = ofPresented(claims, expires, accountExpires);
+        return new UserLimits(
+                read.maxSubscriptions() == 0 ? AccountLimits.UNLIMITED : read.maxSubscriptions(),
+                read.maxPayload() == 0 ? AccountLimits.UNLIMITED : read.maxPayload(),
+                read.expiresSeconds(),
+                read.endsWithAccount());
+    }
+
+    /** The same for a JWT that the peer has presented: 0 or nothing allows nothing, as with nats-server. */
+    static UserLimits ofPresented(JsonNode claims, long expires, long accountExpires) {
         long first = end(expires, accountExpires);
         return new UserLimits(limit(claims.path("subs")), limit(claims.path("payload")), first, first != expires);
     }
 
-    /** Whether the claims limit a user in any way beside its permissions. */
+    /**
+     * Whether the claims have any permission or limit, which the user of a scoped signing key must leave to the scope. As with nats-server an
+     * empty list counts, and so does -1 for no limit.
+     */
     static boolean areGiven(JsonNode claims) {
         return Stream.of("subs", "data", "payload")
-                        .anyMatch(name -> claims.path(name).asLong(0) > 0)
-                || !claims.path("times").isEmpty()
-                || !claims.path("allowed_connection_types").isEmpty()
-                || TokenUsers.needsProxy(claims)
-                || !networks(claims).isEmpty();
+                        .anyMatch(name -> claims.path(name).asLong(0) != 0)
+                || Stream.of("resp", "src", "times", "allowed_connection_types").anyMatch(claims::has)
+                || Stream.of("pub", "sub").anyMatch(name -> !claims.path(name).isEmpty())
+                || Stream.of("bearer_token", "proxy_required")
+                        .anyMatch(name -> claims.path(name).asBoolean(false))
+                || !claims.path("times_location").asString("").isEmpty();
     }
 
     /** Where the user may connect from; empty for anywhere. Older tools write one text with commas. */
@@ -45,8 +62,11 @@ final class TokenLimits {
         return LongStream.of(ends).filter(seconds -> seconds != 0).min().orElse(0);
     }
 
-    private static int limit(JsonNode number) {
-        int value = number.asInt(0);
-        return value <= 0 ? -1 : value;
+    /** A limit of a user or an account. Only -1 stands for none: other negative numbers allow nothing. */
+    static int limit(JsonNode number) {
+        long value = number.asLong(0);
+        return value == AccountLimits.UNLIMITED
+                ? AccountLimits.UNLIMITED
+                : (int) Math.max(0, Math.min(value, Integer.MAX_VALUE));
     }
 }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.MissingNode;
 
 /**
@@ -32,11 +31,7 @@ record TrustedAccount(
         Map<String, JsonNode> keys = new HashMap<>();
         for (JsonNode key : token.nats().path("signing_keys")) {
             if (key.isObject()) {
-                // A scope without a template is still a scope: its users may not choose their own permissions.
-                JsonNode template = key.path("template");
-                keys.put(
-                        key.path("key").asString(""),
-                        template.isObject() ? template : JsonNodeFactory.instance.objectNode());
+                keys.put(key.path("key").asString(""), key.path("template"));
             } else {
                 keys.put(key.asString(""), MissingNode.getInstance());
             }

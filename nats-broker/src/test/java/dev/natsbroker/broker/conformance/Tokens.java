@@ -24,8 +24,20 @@ public final class Tokens {
                 + "','sub':'"
                 + subject + "'" + comma(more) + ",'nats':{" + nats + (nats.isEmpty() ? "" : ",") + "'type':'" + type
                 + "','version':2}}";
-        String signed = encode("{'typ':'JWT','alg':'ed25519-nkey'}") + '.' + encode(claims);
-        return signed + '.' + base64(issuer.sign(signed.getBytes(StandardCharsets.US_ASCII)));
+        return signClaims(issuer, "{'typ':'JWT','alg':'ed25519-nkey'}", claims, true);
+    }
+
+    /** The same in version 1, which has its type beside {@code nats}, and whose signature leaves the header out. */
+    static String signVersion1(NKey issuer, NKey subject, String type, String more, String nats) {
+        String claims = "{'jti':'x','iat':" + SIGNED + ",'iss':'" + issuer.publicKey() + "','sub':'"
+                + subject.publicKey() + "','type':'" + type + "'" + comma(more) + ",'nats':{" + nats + "}}";
+        return signClaims(issuer, "{'typ':'jwt','alg':'ed25519'}", claims, false);
+    }
+
+    static String signClaims(NKey issuer, String header, String claims, boolean signsHeader) {
+        String parts = encode(header) + '.' + encode(claims);
+        String signed = signsHeader ? parts : encode(claims);
+        return parts + '.' + base64(issuer.sign(signed.getBytes(StandardCharsets.US_ASCII)));
     }
 
     private static String comma(String more) {

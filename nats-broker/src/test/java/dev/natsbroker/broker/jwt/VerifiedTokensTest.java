@@ -15,11 +15,12 @@ class VerifiedTokensTest {
     private final VerifiedTokens tokens = new VerifiedTokens();
 
     private static String operator(String name) {
-        String signed = encode("{\"alg\":\"ed25519-nkey\"}")
+        String signed = encode("{\"typ\":\"JWT\",\"alg\":\"ed25519-nkey\"}")
                 + '.'
-                + encode("{\"iss\":\"KEY\",\"sub\":\"KEY\",\"name\":\"NAME\",\"nats\":{\"type\":\"operator\"}}"
-                        .replace("KEY", OPERATOR.publicKey())
-                        .replace("NAME", name));
+                + encode(
+                        "{\"iss\":\"KEY\",\"sub\":\"KEY\",\"name\":\"NAME\",\"nats\":{\"type\":\"operator\",\"version\":2}}"
+                                .replace("KEY", OPERATOR.publicKey())
+                                .replace("NAME", name));
         return signed + '.' + encode(OPERATOR.sign(signed.getBytes(StandardCharsets.US_ASCII)));
     }
 
