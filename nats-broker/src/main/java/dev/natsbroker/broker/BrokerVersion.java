@@ -1,5 +1,6 @@
 package dev.natsbroker.broker;
 
+import dev.natsbroker.broker.runtime.CompatibleVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -8,7 +9,7 @@ import java.util.Properties;
 /** The versions that this broker tells. */
 public final class BrokerVersion {
     /** The nats-server version whose behaviour and protocol this broker has; clients switch features on it. */
-    public static final String COMPATIBLE = "2.15.1";
+    public static final String COMPATIBLE = CompatibleVersion.TEXT;
 
     private static final String RESOURCE = "broker-version.properties";
 

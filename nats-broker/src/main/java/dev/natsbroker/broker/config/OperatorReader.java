@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +33,11 @@ final class OperatorReader {
 
     private static final Pattern URL = Pattern.compile("URL\\(\\s*\"?([^\\s\"]*)\"?\\s*\\)", Pattern.CASE_INSENSITIVE);
     private static final Set<String> MEMORY = Set.of("MEM", "MEMORY");
+    private static final Pattern ACCOUNT_SERVER =
+            Pattern.compile("\"account_server_url\"\\s*:\\s*\"(https?://[^\"]+?)/?\"");
+    private static final String NO_RESOLVER =
+            "error parsing account resolver, should be MEM or  URL(\"url\") or a map containing dir and"
+                    + " type state=[FULL|CACHE])";
 
     private final ConfigFiles files;
     private final Problems problems;
@@ -41,6 +47,7 @@ final class OperatorReader {
     private @Nullable ResolverOptions resolver;
     private @Nullable URI accountUrl;
     private ResolverLimits resolverLimits = ResolverLimits.DEFAULTS;
+    private boolean hasResolver;
     private boolean asksServers;
     private @Nullable String defaultSentinel;
     private @Nullable TlsOptions resolverTls;
@@ -79,12 +86,26 @@ final class OperatorReader {
                 trustedKeys,
                 accounts,
                 resolver,
-                accountUrl,
+                hasResolver || !accounts.isEmpty() ? accountUrl : accountServer(),
                 asksServers,
                 defaultSentinel,
                 resolverTls,
                 pinnedAccounts,
                 resolverLimits);
+    }
+
+    /** The account server that the only operator names, which stands in for a resolver. The JWT is verified when the server starts. */
+    private @Nullable URI accountServer() {
+        String[] parts = operators.size() == 1 ? operators.get(0).split("\\.", -1) : new String[0];
+        try {
+            Matcher url = ACCOUNT_SERVER.matcher(
+                    parts.length < 2
+                            ? ""
+                            : new String(Base64.getUrlDecoder().decode(parts[1]), StandardCharsets.UTF_8));
+            return url.find() ? URI.create(url.group(1) + "/accounts/") : null;
+        } catch (IllegalArgumentException e) {
+            return null; // the start says what is wrong with the JWT, or that accounts are missing
+        }
     }
 
     private void pin(ConfigValue value) {
@@ -129,6 +150,7 @@ final class OperatorReader {
     }
 
     private void resolver(ConfigValue value) {
+        hasResolver = true;
         Map<String, ConfigValue> block = value.mapOrNull();
         if (block != null) {
             resolver = folder(value, block);
@@ -141,9 +163,7 @@ final class OperatorReader {
             return;
         }
         if (text == null || !MEMORY.contains(text.strip().toUpperCase(Locale.ROOT))) {
-            throw value.error(
-                    "error parsing account resolver, should be MEM or  URL(\"url\") or a map containing dir and"
-                            + " type state=[FULL|CACHE])");
+            throw value.error(NO_RESOLVER);
         }
     }
 
@@ -180,15 +200,23 @@ final class OperatorReader {
                 case "limit" -> limit = Math.max(0, given.integer());
                 case "ttl" -> ttl = durationOrZero("ttl", given);
                 case "timeout" -> timeout = durationOrZero("timeout", given);
-                default -> problems.unknownField(field.getKey(), given);
+                default ->
+                    problems.note(
+                            given, "unknown field " + GoFormat.quote(field.getKey()) + " of the resolver is ignored");
             }
+        }
+        if (MEMORY.contains(type)) {
+            return null;
         }
         resolverLimits = new ResolverLimits(limit, ttl, timeout);
         if (type.equals("CACHE")) {
             asksServers = true;
             return null;
         }
-        if (!type.equals("FULL") || directory.isEmpty()) {
+        if (!type.equals("FULL")) {
+            throw value.error(NO_RESOLVER);
+        }
+        if (directory.isEmpty()) {
             throw value.error("a resolver needs type: full and dir, the folder for the JWTs of accounts");
         }
         return new ResolverOptions(

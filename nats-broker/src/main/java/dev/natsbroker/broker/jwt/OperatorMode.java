@@ -44,13 +44,13 @@ public record OperatorMode(
             VerifiedTokens tokens,
             @Nullable AccountFinder finder) {
         OperatorOptions given = options.authorization().operator();
-        requireAlone(options);
-        requireBearer(given.defaultSentinel());
+        List<Token> operators =
+                given.operators().stream().map(text -> operator(text, tokens)).toList();
+        OperatorConflicts.requireNone(options, operators);
         Set<String> trusted = new HashSet<>(given.trustedKeys());
         Set<String> strict = new HashSet<>();
         String systemAccount = options.systemAccount();
-        for (String text : given.operators()) {
-            Token operator = operator(text, tokens);
+        for (Token operator : operators) {
             List<String> signingKeys = TokenPermissions.texts(operator.nats().path("signing_keys"));
             trusted.addAll(signingKeys);
             if (operator.nats().path("strict_signing_key_usage").asBoolean(false)) {
@@ -67,7 +67,8 @@ public record OperatorMode(
         if (finder != null) {
             finder.open(systemAccount);
         }
-        all(given, disk, finder == null ? Map.of() : finder.found()).forEach((key, text) -> {
+        Map<String, String> texts = all(given, disk, finder == null ? Map.of() : finder.found());
+        texts.forEach((key, text) -> {
             Token token = account(key, text, trusted, tokens, log);
             if (token != null) {
                 accounts.put(key, TrustedAccount.of(token, text, strict.contains(token.issuer())));
@@ -78,6 +79,9 @@ public record OperatorMode(
         tokens.endPass();
         if (systemAccount != null) {
             merged.computeIfPresent(systemAccount, (key, system) -> system.withJetStream(null)); // it never has it
+            if (!texts.containsKey(systemAccount) && canArriveLater(systemAccount, given)) {
+                merged.put(systemAccount, AccountOptions.of(systemAccount));
+            }
         }
         return new OperatorMode(
                 List.copyOf(trusted),
@@ -118,29 +122,12 @@ public record OperatorMode(
         return all;
     }
 
-    private static void requireAlone(BrokerOptions options) {
-        boolean areConfigured =
-                options.accounts().keySet().stream().anyMatch(name -> !NKey.isPublicKey(NKey.Type.ACCOUNT, name));
-        String other =
-                areConfigured ? "Accounts" : !options.authorization().users().isEmpty() ? "authorization users" : null;
-        if (other != null) {
-            throw new IllegalArgumentException("operators do not allow " + other + " to be configured directly");
-        }
-    }
-
-    private static void requireBearer(@Nullable String sentinel) {
-        if (sentinel == null) {
-            return;
-        }
-        Token user;
-        try {
-            user = Token.read(sentinel, Token.Kind.USER);
-        } catch (InvalidTokenException e) {
-            throw new IllegalArgumentException("default sentinel JWT not valid: " + e.getMessage(), e);
-        }
-        if (!user.nats().path("bearer_token").asBoolean(false)) {
-            throw new IllegalArgumentException("default sentinel must be a bearer token");
-        }
+    /**
+     * A new server gets the JWT of the system account from other servers, and needs that account to ask them. Until then it has one that nobody
+     * can log in to.
+     */
+    private static boolean canArriveLater(String systemAccount, OperatorOptions given) {
+        return NKey.isPublicKey(NKey.Type.ACCOUNT, systemAccount) && (given.resolver() != null || given.asksServers());
     }
 
     private static Token operator(String text, VerifiedTokens tokens) {
