@@ -216,8 +216,6 @@ final class BrokerRuntime implements BrokerView {
             JetStreamService streams = jetStream;
             if (streams != null) {
                 streams.apply(newOptions);
-            } else {
-                accounts().forgetRemoved(account -> true);
             }
             SystemService services = system;
             if (services != null) {

@@ -190,30 +190,37 @@ final class JetStreamService implements JetStreamView {
         inCluster(ClusterNode::leave);
     }
 
-    /** Serves the accounts as the options say; waits until their stored streams take messages. */
+    /** Serves the accounts as the options say; waits until their stored streams take messages, or have stopped. */
     void apply(BrokerOptions options) {
         engine.reconfigure(defaultStore.in(options.jetStream()));
+        disableAccountsWithoutJetStream(options);
         List<CompletableFuture<?>> serving = new ArrayList<>();
         for (Account account : accounts.all()) {
             JetStreamAccountOptions limits = options.jetStreamOf(account.name());
             serving.add(control.ask(() -> serve(account, limits)).thenCompose(served -> served));
         }
-        for (JetStreamAccount known : engine.accounts()) {
-            if (accounts.find(known.name()) != known.core()) {
-                serving.add(control.ask(() -> retire(known)));
-            }
-        }
         CompletableFuture.allOf(serving.toArray(CompletableFuture[]::new)).join();
-        accounts.forgetRemoved(account -> engine.account(account.name()) == null);
         if (node != null) {
             control.execute(node::accountsChanged);
         }
     }
 
-    /** The account was removed: its streams are kept in case it is added again. */
-    private boolean retire(JetStreamAccount account) {
-        api.stopServing(account.name());
-        return engine.forgetIfEmpty(account);
+    private void disableAccountsWithoutJetStream(BrokerOptions options) {
+        CompletableFuture.allOf(engine.accounts().stream()
+                        .filter(known -> accounts.find(known.name()) != known.core()
+                                || options.jetStreamOf(known.name()) == null)
+                        .map(known -> control.ask(() -> disable(known)).thenCompose(stopped -> stopped))
+                        .toArray(CompletableFuture[]::new))
+                .join();
+    }
+
+    private CompletableFuture<Void> disable(JetStreamAccount account) {
+        if (accounts.find(account.name()) == account.core()) {
+            api.serveWithout(account.core());
+        } else {
+            api.stopServing(account.name());
+        }
+        return engine.disable(account);
     }
 
     private CompletableFuture<?> serve(Account account, @Nullable JetStreamAccountOptions limits) {
@@ -223,7 +230,7 @@ final class JetStreamService implements JetStreamView {
         } else if (known != null) {
             known.resources().limits(limits);
             if (!api.serves(account)) {
-                api.serve(account, known); // it was gone, or had no JetStream for a while
+                api.serve(account, known); // not all of its streams could be started
             }
         } else {
             return engine.enable(account, limits).thenAcceptAsync(enabled -> api.serve(account, enabled), control);

@@ -6,15 +6,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The accounts of a broker. Thread-safe; reads never block. */
 public final class Accounts {
     private final Map<String, Account> byName = new ConcurrentHashMap<>();
-    /** Accounts that the configuration does not name any more, but that still have something to come back to. */
-    private final Map<String, Account> removed = new ConcurrentHashMap<>();
-
     private final List<Consumer<Account>> listeners = new CopyOnWriteArrayList<>();
     private final List<Consumer<Account>> leafNodeListeners = new CopyOnWriteArrayList<>();
     private final Account defaultAccount;
@@ -31,16 +27,13 @@ public final class Accounts {
         return account;
     }
 
-    /** The account with this name, made if there is none yet; one that was removed and not forgotten comes back. */
+    /** The account with this name, made if there is none yet. */
     public Account require(String name) {
         Account known = byName.get(name);
         if (known != null) {
             return known;
         }
-        Account added = byName.computeIfAbsent(name, missing -> {
-            Account back = removed.remove(missing);
-            return back == null ? new Account(missing, false) : back;
-        });
+        Account added = byName.computeIfAbsent(name, missing -> new Account(missing, false));
         listeners.forEach(listener -> listener.accept(added));
         return added;
     }
@@ -67,15 +60,7 @@ public final class Accounts {
 
     /** Takes out an account that the configuration does not name any more. */
     public void remove(String name) {
-        Account account = byName.remove(name);
-        if (account != null) {
-            removed.put(name, account);
-        }
-    }
-
-    /** Forgets the removed accounts that need not come back as they were. */
-    public void forgetRemoved(Predicate<Account> needless) {
-        removed.values().removeIf(needless);
+        byName.remove(name);
     }
 
     /** The account of users without an account. */

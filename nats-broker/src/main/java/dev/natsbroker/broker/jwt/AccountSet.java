@@ -75,7 +75,7 @@ final class AccountSet {
         try {
             AccountRules.requireKept(account.token(), tokens);
             AccountOptions read = AccountReader.read(account.token());
-            accounts.put(account.key(), read);
+            accounts.put(account.key(), withJetStreamUntilExpiry(read, account.token()));
             signedExports.put(account.key(), read.exports());
             return true;
         } catch (IllegalArgumentException e) {
@@ -83,6 +83,15 @@ final class AccountSet {
                     + e.getMessage());
             return false;
         }
+    }
+
+    /** Nobody can log in to an account that has expired, but imports, sources and schedules would go on filling its streams. */
+    private AccountOptions withJetStreamUntilExpiry(AccountOptions account, Token token) {
+        if (account.jetStream() == null || token.isExpiredAt(seconds)) {
+            return account.withJetStream(null);
+        }
+        changesAt = TokenLimits.end(changesAt, token.expires());
+        return account;
     }
 
     private boolean isFine(String account, @Nullable String problem) {

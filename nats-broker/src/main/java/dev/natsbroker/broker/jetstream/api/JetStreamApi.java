@@ -211,6 +211,10 @@ public final class JetStreamApi {
 
     private static CompletionStage<ApiResponse> response(ApiEndpoint endpoint, ApiRequest request) {
         try {
+            JetStreamAccount account = request.served().account();
+            if (account != null) {
+                account.requireEnabled();
+            }
             if (endpoint.isGuarded()) {
                 request.guard();
             }

@@ -114,7 +114,7 @@ public final class ClusterNode {
                 .thenCompose(infos -> infos);
     }
 
-    /** Accounts have got JetStream: their streams are served. */
+    /** Accounts have got or lost JetStream: their streams start or stop. */
     public void accountsChanged() {
         if (member != null) {
             report(member, false);

@@ -87,6 +87,9 @@ final class StreamSteps {
     private @Nullable CompletableFuture<?> run(Homes.Held held, StreamRecord stream) {
         JetStreamAccount account = cluster.engine().account(stream.account());
         StreamEntry entry = held.copy().entry();
+        if (entry != null && entry.account() != account) { // it has lost JetStream, and may have got it back since
+            return held.copy().change(held.copy()::stop);
+        }
         if (account == null || stream.frozenAt() != 0) {
             return null;
         }

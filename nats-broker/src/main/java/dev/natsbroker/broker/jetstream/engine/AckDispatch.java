@@ -25,11 +25,13 @@ final class AckDispatch implements LaneReceiver {
         this.account = account;
     }
 
-    void subscribe(LaneIntake intake) {
+    /** Returns what ends the subscription. */
+    Runnable subscribe(LaneIntake intake) {
         String subject = "$JS.ACK.*." + ShortHash.of(account.name()) + ".>";
-        account.core()
-                .interest()
-                .add(new Subscription(intake.sinkOf(this), subject.getBytes(StandardCharsets.UTF_8), null, SID));
+        Subscription subscription =
+                new Subscription(intake.sinkOf(this), subject.getBytes(StandardCharsets.UTF_8), null, SID);
+        account.core().interest().add(subscription);
+        return () -> account.core().interest().remove(subscription);
     }
 
     @Override

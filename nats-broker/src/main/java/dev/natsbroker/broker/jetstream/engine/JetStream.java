@@ -21,10 +21,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
@@ -33,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * JetStream of one server: its lanes, its store, and the accounts that have it.
  *
- * <p>Life: {@link #start} recovers what is stored, {@link #enable} gives an account its streams back and lets it make more,
- * {@link #stop} writes everything and ends the lanes. Thread-safe; {@link #enable} is called on the control lane.
+ * <p>Life: {@link #start} recovers what is stored, {@link #enable} gives an account its streams back and lets it make more, {@link #disable}
+ * stops them, {@link #stop} writes everything and ends the lanes. Thread-safe; {@link #enable} and {@link #disable} are called on the control lane.
  */
 public final class JetStream {
     /**
@@ -84,6 +86,7 @@ public final class JetStream {
     private final RoomReserve reserve;
     private final LogSource logs;
     private final StreamResumption resumption;
+    private final AccountSuspension suspension;
     private final long unwrittenMax;
     private volatile CompletableFuture<Void> restarts = CompletableFuture.completedFuture(null);
     private List<UnreadableStream> unreadable = List.of();
@@ -121,6 +124,7 @@ public final class JetStream {
                         journal.withSyncPolicy(policy),
                         setup.storage().sync(),
                         reserve));
+        this.suspension = new AccountSuspension(stores, setup.control(), setup.log());
         this.resumption = new StreamResumption(stores, setup.control(), setup.log());
     }
 
@@ -216,8 +220,11 @@ public final class JetStream {
         setup.control().requireCurrent();
         JetStreamAccount account = new JetStreamAccount(contextOf(core), core, limits);
         accounts.put(core.name(), account);
-        new AckDispatch(account).subscribe(setup.controlIntake());
+        account.receiveAcks(setup.controlIntake());
         List<CompletableFuture<?>> resuming = new ArrayList<>();
+        if (!isClustered) {
+            resuming.add(account.changes().add(suspension.resume(account)));
+        }
         for (JetStreamRecovery.Recovered each : unused.take(core.name())) {
             resuming.add(account.changes()
                     .add(resumption
@@ -227,6 +234,27 @@ public final class JetStream {
         }
         return CompletableFuture.allOf(resuming.toArray(CompletableFuture[]::new))
                 .thenApply(done -> account);
+    }
+
+    /**
+     * Takes JetStream away from an account. Its streams stop and keep what they hold until {@link #enable}, which must not be called before this
+     * is complete. In a cluster they stop when that reviews its streams.
+     */
+    public CompletableFuture<Void> disable(JetStreamAccount account) {
+        setup.control().requireCurrent();
+        account.disable();
+        // In turn with restarts, which have to find each stream either running or stopped.
+        CompletableFuture<Void> done = restarts.exceptionally(failure -> null)
+                .thenComposeAsync(
+                        before -> {
+                            accounts.remove(account.name(), account);
+                            return isClustered
+                                    ? CompletableFuture.<Void>completedFuture(null)
+                                    : suspension.stop(account);
+                        },
+                        setup.control());
+        restarts = done;
+        return done;
     }
 
     private RegistryContext contextOf(Account core) {
@@ -264,12 +292,6 @@ public final class JetStream {
     /** The account of this name, or null if it has no JetStream. */
     public @Nullable JetStreamAccount account(String name) {
         return accounts.get(name);
-    }
-
-    /** Forgets an account that has no streams and is gone; called on the control lane. Returns whether it had none. */
-    public boolean forgetIfEmpty(JetStreamAccount account) {
-        setup.control().requireCurrent();
-        return account.streams().isEmpty() && accounts.remove(account.name(), account);
     }
 
     /** All lanes, that of the API last: for those who wait until everything that was begun is done. */
@@ -316,7 +338,12 @@ public final class JetStream {
 
     /** Accounts that have stored streams but are not enabled. */
     public Collection<String> waitingAccounts() {
-        return unused.accounts();
+        Set<String> names = new HashSet<>(unused.accounts());
+        stores.stopped().stream()
+                .map(StreamCopy::account)
+                .filter(name -> !accounts.containsKey(name))
+                .forEach(names::add);
+        return names;
     }
 
     /** Whether the journal of a lane has failed, so that its file streams reject every change. */

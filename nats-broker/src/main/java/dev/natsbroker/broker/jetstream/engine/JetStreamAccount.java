@@ -9,6 +9,7 @@ import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
 import dev.natsbroker.broker.jetstream.rules.StreamUpdateRules;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
 import dev.natsbroker.broker.jetstream.stream.Stream;
+import dev.natsbroker.broker.lane.LaneIntake;
 import dev.natsbroker.broker.subject.SubjectSet;
 import java.time.Instant;
 import java.util.Collection;
@@ -35,6 +36,8 @@ public final class JetStreamAccount {
     private final StreamDeletions deletions = new StreamDeletions(runner());
     private final PendingChanges changes = new PendingChanges(runner());
     private final StreamRestores restores = new StreamRestores(this);
+    private Runnable unsubscribeAcks = () -> {};
+    private boolean isDisabled;
 
     /** An account without streams, which may use what {@code limits} say. */
     public JetStreamAccount(RegistryContext context, Account account, JetStreamAccountOptions limits) {
@@ -72,6 +75,25 @@ public final class JetStreamAccount {
     public Collection<StreamEntry> streams() {
         context.lane().requireCurrent();
         return streams.values();
+    }
+
+    /** Takes acknowledgements of the second form until it is disabled. */
+    void receiveAcks(LaneIntake intake) {
+        unsubscribeAcks = new AckDispatch(this).subscribe(intake);
+    }
+
+    /** The account has lost JetStream: this registry takes no further streams. If it gets it back, that is with a new one. */
+    void disable() {
+        isDisabled = true;
+        unsubscribeAcks.run();
+        restores.abortAll();
+    }
+
+    /** Fails if the account has lost JetStream, for requests that were taken before. */
+    public void requireEnabled() {
+        if (isDisabled) {
+            throw JetStreamError.NOT_ENABLED_FOR_ACCOUNT.toException();
+        }
     }
 
     /** The streams that are being restored. */
@@ -136,6 +158,7 @@ public final class JetStreamAccount {
      */
     public CompletableFuture<StreamEntry> create(StreamConfig requested, boolean pedantic) {
         context.lane().requireCurrent();
+        requireEnabled();
         String name = requested.name();
         if (!streams.containsKey(name)) {
             requireAnotherStream();

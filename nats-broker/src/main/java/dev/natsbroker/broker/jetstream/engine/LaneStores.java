@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,6 +53,7 @@ final class LaneStores implements StreamStores {
     private final MessageHeap heap;
     private final BatchQuota batches = new BatchQuota(JetStreamBatchOptions.defaults());
     private final Map<Stream, StreamStorage> placed = new ConcurrentHashMap<>();
+    private final Set<StreamCopy> stopped = ConcurrentHashMap.newKeySet();
 
     LaneStores(
             List<LaneResources> lanes,
@@ -213,6 +215,16 @@ final class LaneStores implements StreamStores {
     /** The streams that are placed, with their storage. */
     Map<Stream, StreamStorage> placed() {
         return placed;
+    }
+
+    /** The streams that were stopped, and whose stores stay open; without those of groups, which look after their own. */
+    Set<StreamCopy> stopped() {
+        return stopped;
+    }
+
+    /** Those of them on {@code lane}. */
+    List<StreamCopy> stoppedOn(LaneResources lane) {
+        return stopped.stream().filter(copy -> copy.storage().lane() == lane).toList();
     }
 
     /** The streams on {@code lane}. */

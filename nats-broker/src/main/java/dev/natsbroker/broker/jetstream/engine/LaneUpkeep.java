@@ -37,6 +37,7 @@ final class LaneUpkeep {
                 storage.tick(stream.host().account(), log);
             }
         });
+        stores.stoppedOn(lane).forEach(copy -> copy.storage().tick(copy.account(), log));
     }
 
     /** Notifies the streams when the wall clock was set. */
@@ -62,6 +63,7 @@ final class LaneUpkeep {
         lane.lane().endBatch();
         lane.local().close(() -> {
             streams.forEach(stream -> lane.lane().runSafely(stream.store()::close));
+            stores.stoppedOn(lane).forEach(copy -> lane.lane().runSafely(copy.store()::close));
             closed.complete(null);
         });
     }

@@ -106,11 +106,23 @@ final class LogRestart {
                     accounts.stream().map(JetStreamAccount::settled).toArray(CompletableFuture[]::new);
             return CompletableFuture.allOf(settled).thenComposeAsync(done -> run(lane, accounts), control);
         }
+        markStoppedUnused(lane);
         Scope scope = scopeOf(lane, accounts);
         return stop(lane, scope)
                 .thenApplyAsync(stopped -> recover(lane, scope), background)
                 .thenComposeAsync(recovery -> resume(lane, scope, recovery), control)
                 .whenCompleteAsync((done, failure) -> end(lane, scope, failure), control);
+    }
+
+    /** Streams whose account has lost JetStream are recovered like those whose account has not had it since the start. */
+    private void markStoppedUnused(LaneResources lane) {
+        for (StreamCopy copy : stores.stoppedOn(lane)) {
+            if (copy.assignment().isEmpty() && copy.storage() instanceof FileStorage files) {
+                stores.stopped().remove(copy);
+                unused.add(new JetStreamRecovery.Recovered(
+                        root.stream(copy.account(), copy.name()), files.store(), copy.definition(), lane));
+            }
+        }
     }
 
     private Scope scopeOf(LaneResources lane, Collection<JetStreamAccount> accounts) {

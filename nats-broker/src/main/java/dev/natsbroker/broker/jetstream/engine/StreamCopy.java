@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This server's copy of a stream of a cluster: the store, and while this server leads the stream, the running stream over it. Owned by its lane,
- * except where noted.
+ * This server's copy of a stream that can be stopped and started again: the store, and while it runs here, the stream over it. That is any stream
+ * of a cluster, and one whose account has lost JetStream. Owned by its lane, except where noted.
  */
 public final class StreamCopy {
 
@@ -48,6 +48,17 @@ public final class StreamCopy {
         this.created = definition.created();
         this.isMemory = definition.config().storage() == StorageType.MEMORY;
         this.assignment = definition.assignment();
+    }
+
+    /** Stops a stream of a registry. Called on the control lane. */
+    static CompletableFuture<StreamCopy> ofStopped(LaneStores stores, StreamEntry running) {
+        return running.ask(consumers -> {
+            StreamStorage storage = stores.storageOf(consumers.stream());
+            StreamCopy copy = new StreamCopy(stores, storage, storage.definition());
+            copy.runs(running, consumers);
+            copy.stop();
+            return copy;
+        });
     }
 
     /** The name of the account; any thread may ask. */
@@ -142,7 +153,8 @@ public final class StreamCopy {
         return consumers;
     }
 
-    void runs(StreamEntry registered, StreamConsumers consumers) {
+    private void runs(StreamEntry registered, StreamConsumers consumers) {
+        stores.stopped().remove(this);
         entry = registered;
         running = consumers;
     }
@@ -176,6 +188,9 @@ public final class StreamCopy {
                 .filter(kept -> kept.store() == ConsumerStore.NONE
                         && !kept.definition().config().direct())
                 .toList());
+        if (!isClosed && !storage.isReplicated()) {
+            stores.stopped().add(this);
+        }
     }
 
     /**
@@ -185,6 +200,7 @@ public final class StreamCopy {
      */
     public void close(boolean isDeleted) {
         isClosed = true;
+        stores.stopped().remove(this);
         end(isDeleted ? StreamConsumers::deleteStream : StreamConsumers::resign);
     }
 

@@ -84,13 +84,7 @@ public final class StreamHosting {
 
     /** Stops a stream that the registry has restored by itself, to leave it to the cluster. Called on the control lane. */
     public CompletableFuture<StreamCopy> takeOver(StreamEntry restored) {
-        return restored.ask(consumers -> {
-            StreamStorage storage = stores.storageOf(consumers.stream());
-            StreamCopy copy = new StreamCopy(stores, storage, storage.definition());
-            copy.runs(restored, consumers);
-            copy.stop();
-            return copy;
-        });
+        return StreamCopy.ofStopped(stores, restored);
     }
 
     /** Deletes a stream that this server holds alone; see {@link StreamCopy#close}. */

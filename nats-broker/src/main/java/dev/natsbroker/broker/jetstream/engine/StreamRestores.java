@@ -29,6 +29,7 @@ public final class StreamRestores {
      * @throws JetStreamException if there is one of that name, or the configuration is wrong by itself
      */
     public StreamRestore begin(StreamConfig requested) {
+        account.requireEnabled();
         requireAbsent(requested.name());
         StreamConfig config = StreamConfigRules.forCreate(
                 requested, false, StreamRules.lookupIn(account), StreamRules.limitsOf(account));
@@ -103,6 +104,11 @@ public final class StreamRestores {
         if (restore != null) {
             discard(restore);
         }
+    }
+
+    /** Takes back everything that is being restored. */
+    void abortAll() {
+        List.copyOf(running.values()).forEach(this::abort);
     }
 
     /** Takes back everything that is being restored to {@code log}. */

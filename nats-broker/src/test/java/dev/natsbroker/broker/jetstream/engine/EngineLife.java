@@ -75,6 +75,7 @@ final class EngineLife implements AutoCloseable {
     private boolean inBackground;
     private Runnable observer = () -> {};
     private @Nullable JetStream engine;
+    private @Nullable JetStreamApi api;
     private @Nullable JetStreamAccount served;
 
     EngineLife(SimulatedDisk disk, ManualClock clock, Shape shape, long seed, Consumer<Heard> client) {
@@ -192,7 +193,7 @@ final class EngineLife implements AutoCloseable {
         JetStream started = JetStream.start(setup);
         starting = false;
         engine = started;
-        JetStreamApi api = await(control.ask(() -> {
+        api = await(control.ask(() -> {
             JetStreamApi made = new JetStreamApi(
                     new ApiContext(
                             control,
@@ -207,13 +208,25 @@ final class EngineLife implements AutoCloseable {
             control.atBatchEnd(ofControl::flush);
             return made;
         }));
+        enable();
+    }
+
+    /** Gives the account JetStream. */
+    void enable() {
+        JetStream started = Objects.requireNonNull(engine);
         served = await(control.ask(() -> started.enable(account, JetStreamAccountOptions.unlimited()))
                 .thenCompose(enabled -> enabled));
         JetStreamAccount enabled = Objects.requireNonNull(served);
         await(control.ask(() -> {
-            api.serve(account, enabled);
+            Objects.requireNonNull(api).serve(account, enabled);
             return true;
         }));
+    }
+
+    /** Takes JetStream away from the account; the API keeps the old registry, as it does for requests that wait. */
+    void disable() {
+        await(control.ask(() -> Objects.requireNonNull(engine).disable(served()))
+                .thenCompose(done -> done));
     }
 
     private void fail(Throwable failure) {

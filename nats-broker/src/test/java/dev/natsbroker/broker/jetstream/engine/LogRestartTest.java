@@ -87,6 +87,25 @@ class LogRestartTest {
     }
 
     @Test
+    void shouldRecoverTheStreamsOfAnAccountThatHasLostJetStream() throws IOException {
+        // given
+        EngineLife server = start(UnaryOperator.identity());
+        ask(server, "A", "a1");
+        ask(server, "B", "b1");
+        int lane = laneOf(server, "A");
+        server.disable();
+        assertThat(ask(server, "$JS.API.STREAM.CREATE.A", config("A"))).contains("10039");
+
+        // when
+        moveUntil(server, server.restart(lane));
+        server.enable();
+
+        // then
+        assertThat(ask(server, "A", "a2")).contains("\"seq\":2");
+        assertThat(ask(server, "B", "b2")).contains("\"seq\":2");
+    }
+
+    @Test
     void shouldGoOnWithStreamsAndConsumers() throws IOException {
         // given
         EngineLife server = start(UnaryOperator.identity());

@@ -1,0 +1,62 @@
+package dev.natsbroker.broker.jetstream.engine;
+
+import dev.natsbroker.broker.lane.Lane;
+import dev.natsbroker.broker.runtime.ServerLog;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Stops the streams of an account that loses JetStream, and starts them when it gets it back. They keep their messages and consumers meanwhile,
+ * also those in memory. For a server that stands alone: in a cluster the reconciler starts and stops streams. Used on the control lane.
+ */
+final class AccountSuspension {
+    private final LaneStores stores;
+    private final Lane control;
+    private final ServerLog log;
+
+    AccountSuspension(LaneStores stores, Lane control, ServerLog log) {
+        this.stores = stores;
+        this.control = control;
+        this.log = log;
+    }
+
+    /** Completes when the streams have stopped, also those that were being made. */
+    CompletableFuture<Void> stop(JetStreamAccount account) {
+        return account.settled()
+                .thenCompose(settled -> CompletableFuture.allOf(account.snapshot().stream()
+                        .map(entry -> logFailure(StreamCopy.ofStopped(stores, entry), "stop", account, entry.name()))
+                        .toArray(CompletableFuture[]::new)));
+    }
+
+    /** Completes when the streams that an account of this name has left are in its registry, and take messages. */
+    CompletableFuture<Void> resume(JetStreamAccount account) {
+        List<StreamCopy> copies = stores.stopped().stream()
+                .filter(copy -> copy.account().equals(account.name()))
+                .toList();
+        return CompletableFuture.allOf(copies.stream()
+                .map(copy -> logFailure(start(copy, account), "start", account, copy.name()))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    private static CompletableFuture<Void> start(StreamCopy copy, JetStreamAccount account) {
+        return copy.storage()
+                .lane()
+                .lane()
+                .ask(() -> copy.start(account, LaneStores.NO_CLUSTER).stream().listening())
+                .thenCompose(listening -> listening);
+    }
+
+    /** One stream must not keep a reload from reaching the others. Completes on the control lane, after the change of the registry. */
+    private CompletableFuture<Boolean> logFailure(
+            CompletableFuture<?> work, String verb, JetStreamAccount account, String stream) {
+        return work.handleAsync(
+                (done, failure) -> {
+                    if (failure != null) {
+                        log.error("JetStream: cannot " + verb + " stream '" + account.name() + " > " + stream
+                                + "'; check the disk and restart the server: " + failure);
+                    }
+                    return failure == null;
+                },
+                control);
+    }
+}
