@@ -128,7 +128,7 @@ public final class CalloutAuthenticator implements Authenticator {
                         answer.nameOr(credentials),
                         account,
                         permissions == null ? null : Permissions.of(permissions),
-                        TokenLimits.of(user.nats(), end, 0),
+                        TokenLimits.ofGranted(user.nats(), end, 0),
                         new Proof.Callout(answer.text()))
                 .signedAs(new SignedUser(null, account, "", account, List.of()))
                 .requiringProxy(TokenUsers.needsProxy(user.nats()));

@@ -17,7 +17,7 @@ final class TokenLimits {
      * @param expires when the user has to leave, in seconds since 1970; 0 for never
      * @param accountExpires the same for all users of its account
      */
-    static UserLimits of(JsonNode claims, long expires, long accountExpires) {
+    static UserLimits ofGranted(JsonNode claims, long expires, long accountExpires) {
         UserLimits read = ofPresented(claims, expires, accountExpires);
         return new UserLimits(
                 read.maxSubscriptions() == 0 ? AccountLimits.UNLIMITED : read.maxSubscriptions(),

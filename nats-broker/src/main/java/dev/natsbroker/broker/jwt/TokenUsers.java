@@ -101,7 +101,11 @@ record TokenUsers(Map<String, TrustedAccount> accounts, Predicate<String> isWelc
                         user.subject(),
                         account.key(),
                         options == null ? null : Permissions.of(options),
-                        TokenLimits.of(claims, end, account.token().expires()),
+                        proof instanceof Proof.Callout
+                                ? TokenLimits.ofGranted(
+                                        claims, end, account.token().expires())
+                                : TokenLimits.ofPresented(
+                                        claims, end, account.token().expires()),
                         proof)
                 .signedAs(signed(user, account, shown))
                 .requiringProxy(needsProxy(claims));

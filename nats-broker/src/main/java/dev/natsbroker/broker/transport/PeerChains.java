@@ -46,10 +46,11 @@ final class PeerChains {
     }
 
     /** The client's certificate, which the handshake has verified, and its issuers as far as they can be found. */
-    List<X509Certificate> chainOf(List<X509Certificate> sent, Instant now) {
+    List<X509Certificate> chainOf(List<X509Certificate> sent, Instant verifiedAt) {
         X509Certificate own = sent.get(0);
         try {
-            return Stream.concat(Stream.of(own), links(sent, now).stream().map(IssuedCertificate::issuer))
+            return Stream.concat(
+                            Stream.of(own), links(sent, verifiedAt).stream().map(IssuedCertificate::issuer))
                     .toList();
         } catch (GeneralSecurityException trustedOtherwise) {
             return List.of(own); // what else the client has sent proves nothing

@@ -15,6 +15,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -216,7 +217,11 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
         }
         settle();
         TlsInfo info = new TlsInfo(
-                session.getProtocol(), session.getCipherSuite(), peer, setup.verifiedChainOf(peer), handshakeFirst);
+                session.getProtocol(),
+                session.getCipherSuite(),
+                peer,
+                setup.verifiedChainOf(peer, Instant.ofEpochMilli(session.getCreationTime())),
+                handshakeFirst);
         RevocationCheck revocation = setup.revocation();
         if (revocation == null) {
             channel.pipeline().replace(this, "tls-end", TlsEnd.INSTANCE);

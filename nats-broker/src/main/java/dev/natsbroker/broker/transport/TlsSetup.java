@@ -16,6 +16,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.security.NoSuchAlgorithmException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -51,7 +52,6 @@ public final class TlsSetup {
     private final @Nullable PeerChains chains;
     private final @Nullable RevocationCheck revocation;
     private final Executor handshakes;
-    private final BrokerClock clock;
 
     /**
      * Loads what the options name.
@@ -72,7 +72,6 @@ public final class TlsSetup {
         TlsKeyMaterial material = options.keyMaterial();
         this.chains =
                 verifies ? PeerChains.to(credentials.authorities(), material == null ? null : material.trust()) : null;
-        this.clock = clock;
         this.revocation = revocation(options, chains, clock, log);
     }
 
@@ -183,10 +182,10 @@ public final class TlsSetup {
         return check.problemOf(peer);
     }
 
-    /** Finds the issuers of {@code peer} when somebody wants them. */
-    Supplier<List<X509Certificate>> verifiedChainOf(List<X509Certificate> peer) {
+    /** Finds the issuers of {@code peer} when somebody wants them, as they were valid at the handshake. */
+    Supplier<List<X509Certificate>> verifiedChainOf(List<X509Certificate> peer, Instant verifiedAt) {
         PeerChains known = chains;
-        return known == null || peer.isEmpty() ? List::of : () -> known.chainOf(peer, clock.now());
+        return known == null || peer.isEmpty() ? List::of : () -> known.chainOf(peer, verifiedAt);
     }
 
     /** Asks whether the certificates of clients were revoked; null if nobody is to be asked. */

@@ -17,6 +17,6 @@ class TokenLimitsTest {
                 GoJson.tree("{\"subs\":%1$s,\"payload\":%1$s}".formatted(value).getBytes(StandardCharsets.UTF_8));
 
         assertThat(TokenLimits.ofPresented(claims, 0, 0)).isEqualTo(new UserLimits(presented, presented, 0, false));
-        assertThat(TokenLimits.of(claims, 0, 0)).isEqualTo(new UserLimits(granted, granted, 0, false));
+        assertThat(TokenLimits.ofGranted(claims, 0, 0)).isEqualTo(new UserLimits(granted, granted, 0, false));
     }
 }
