@@ -49,7 +49,7 @@ public record AuthRequest(
      * @param id its number on the server, as in monitoring and logs
      * @param name the name that it gives itself, null without
      * @param kind {@code Client}, or {@code Leafnode} for a server
-     * @param type {@code nats}, {@code websocket} or {@code mqtt}
+     * @param type {@code nats}, {@code websocket} or {@code mqtt}; null for a leaf node
      * @param language what its library is written in, null if it does not tell
      * @param version version of its library, null if it does not tell
      */

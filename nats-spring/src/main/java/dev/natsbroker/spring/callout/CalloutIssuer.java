@@ -137,7 +137,8 @@ public final class CalloutIssuer {
         }
         Instant expires = user.expires();
         if (expires != null) {
-            claims.put("exp", new JsonValue(expires.getEpochSecond()));
+            // To a server, zero and less mean that the user never expires.
+            claims.put("exp", new JsonValue(Math.max(1, expires.getEpochSecond())));
         }
         return sign(claims, grants(user), "user");
     }

@@ -12,6 +12,7 @@ import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -104,6 +105,20 @@ class AuthCalloutTest {
         // then
         await().atMost(Duration.ofSeconds(20)).until(() -> alice.getStatistics().getReconnects() > 0);
         assertThat(directory.requests).hasSizeGreaterThan(1);
+    }
+
+    static class LongExpired {
+        @AuthCallout
+        AuthDecision decide(AuthRequest request) {
+            return AuthorizedUser.in("APP").until(Instant.EPOCH);
+        }
+    }
+
+    @Test
+    void shouldNotTakeTheStartOfTheEpochForNoExpiry() throws Exception {
+        nats.run(LongExpired.class);
+
+        assertThat(nats.answerTo("alice", "secret")).isEqualTo("-ERR 'Authorization Violation'");
     }
 
     static class Later {

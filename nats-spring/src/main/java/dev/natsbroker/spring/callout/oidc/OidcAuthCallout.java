@@ -6,6 +6,7 @@ import dev.natsbroker.spring.callout.AuthDecision;
 import dev.natsbroker.spring.callout.AuthRequest;
 import dev.natsbroker.spring.callout.AuthorizedUser;
 import dev.natsbroker.spring.support.Secrets;
+import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,8 @@ import org.springframework.security.oauth2.jwt.JwtException;
 import org.springframework.security.oauth2.jwt.JwtValidationException;
 
 /**
- * Lets clients in that send an access token as their token or password. Their connections end when the token expires. Thread-safe.
+ * Lets clients in that send an access token as their token or password. Their connections end when the token expires; a token
+ * without an expiration time is rejected. Thread-safe.
  */
 public final class OidcAuthCallout {
     private static final Logger log = LoggerFactory.getLogger(OidcAuthCallout.class);
@@ -59,8 +61,14 @@ public final class OidcAuthCallout {
             return refuseWithoutKeys(e);
         }
         reportIssuer(null);
+        // Checked here, whatever the decoder is: Spring Security's accept a token without an expiration time.
+        Instant expires = jwt.getExpiresAt();
+        if (expires == null) {
+            return AuthDecision.refuse(
+                    "the access token has no expiration time (claim 'exp'); configure the issuer to set one");
+        }
         AuthDecision decision = mapping.decide(jwt.getClaims());
-        return decision instanceof AuthorizedUser user ? user.until(jwt.getExpiresAt()) : decision;
+        return decision instanceof AuthorizedUser user ? user.until(expires) : decision;
     }
 
     private static String reasons(JwtValidationException refused) {

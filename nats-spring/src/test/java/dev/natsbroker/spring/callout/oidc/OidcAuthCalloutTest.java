@@ -13,6 +13,7 @@ import dev.natsbroker.spring.callout.oidc.ClaimsMapping.Grant;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.security.oauth2.jwt.Jwt;
 
 class OidcAuthCalloutTest {
     private static final Duration LONG = Duration.ofSeconds(20);
@@ -101,6 +103,25 @@ class OidcAuthCalloutTest {
         assertThat(refusal(login(issuer.token(Map.of("aud", "mail"))))).contains("aud");
         assertThat(refusal(login(issuer.token(Map.of("iss", "http://127.0.0.1")))))
                 .contains("iss");
+    }
+
+    @Test
+    void shouldRejectATokenThatNeverExpires() {
+        String token = issuer.token(Collections.singletonMap("exp", null));
+
+        assertThat(refusal(login(token))).contains("no expiration time", "'exp'");
+    }
+
+    @Test
+    void shouldRejectATokenThatNeverExpiresWhateverTheDecoderAccepts() {
+        OidcAuthCallout own = new OidcAuthCallout(
+                token -> Jwt.withTokenValue(token)
+                        .header("alg", "none")
+                        .subject("7")
+                        .build(),
+                new ClaimsMapping("sub", "roles", new Grant("APP", List.of("a"), List.of()), Map.of()));
+
+        assertThat(refusal(own.decide(request(null, "any")))).contains("no expiration time");
     }
 
     @Test
