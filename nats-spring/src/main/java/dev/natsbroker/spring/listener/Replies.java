@@ -4,6 +4,7 @@ import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.listener.method.InvalidMessageException;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.support.OutboundMessage;
+import dev.natsbroker.spring.support.PublishInstructions;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.Connection;
 import io.nats.client.Message;
@@ -37,6 +38,7 @@ final class Replies {
             return;
         }
         OutboundMessage reply = OutboundMessage.of(value, null, converters);
+        PublishInstructions.removeCopied(reply.headers(), message.getHeaders());
         if (replyTo != null) {
             publish(connection, replyTo, reply);
             return;

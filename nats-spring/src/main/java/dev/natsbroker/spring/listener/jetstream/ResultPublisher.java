@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.support.OutboundMessage;
+import dev.natsbroker.spring.support.PublishInstructions;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.Message;
 import io.nats.client.impl.NatsJetStreamMetaData;
@@ -33,6 +34,7 @@ final class ResultPublisher {
             return;
         }
         OutboundMessage result = OutboundMessage.of(value, null, converters);
+        PublishInstructions.removeCopied(result.headers(), source.getHeaders());
         NatsJetStreamMetaData about = source.metaData();
         for (int i = 0; i < targets.size(); i++) {
             String id = about.getStream() + "." + about.getConsumer() + "." + about.streamSequence() + "." + i;

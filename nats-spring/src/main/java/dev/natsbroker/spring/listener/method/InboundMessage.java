@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.method;
 
 import dev.natsbroker.spring.core.NatsHeaders;
+import dev.natsbroker.spring.support.ControlHeaders;
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
 import java.util.List;
@@ -45,12 +46,16 @@ public class InboundMessage extends ListenerMessage {
         return headers == null ? null : headers.getFirst(NatsHeaders.CONTENT_TYPE);
     }
 
-    /** Headers of the wire (text, or a list of texts if there are several), then those of {@link NatsHeaders}. */
+    /** Headers of the wire (text, or a list of texts if there are several) except {@link ControlHeaders}, then those of {@link NatsHeaders}. */
     @Override
     protected void collectHeaders(Map<String, Object> target) {
         Headers headers = message.getHeaders();
         if (headers != null) {
-            headers.forEach((name, values) -> target.put(name, valueOf(values)));
+            headers.forEach((name, values) -> {
+                if (!ControlHeaders.contains(name)) {
+                    target.put(name, valueOf(values));
+                }
+            });
         }
         target.put(NatsHeaders.SUBJECT, message.getSubject());
         target.put(NatsHeaders.NATIVE_MESSAGE, message);

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.cloud.stream.headers;
 
 import dev.natsbroker.spring.core.NatsHeaders;
+import dev.natsbroker.spring.support.ControlHeaders;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.PublishInstructions;
 import io.nats.client.impl.Headers;
@@ -38,6 +39,7 @@ public final class HeaderMapper {
             IntegrationMessageHeaderAccessor.CLOSEABLE_RESOURCE,
             IntegrationMessageHeaderAccessor.DELIVERY_ATTEMPT,
             IntegrationMessageHeaderAccessor.SOURCE_DATA,
+            "spring.cloud.stream.sendto.destination",
             "target-protocol");
 
     private static final List<String> LOCAL_PREFIXES = List.of("nats_", "scst_");
@@ -84,7 +86,7 @@ public final class HeaderMapper {
         Map<String, Object> mapped = new HashMap<>();
         received.forEach((name, value) -> {
             if (isForChannels(name)) {
-                HeaderType type = types.get(name);
+                HeaderType type = isTypedBySenders(name) ? types.get(name) : null;
                 mapped.put(name, type == null ? value : HeaderValues.read(type, value));
             }
         });
@@ -92,13 +94,23 @@ public final class HeaderMapper {
         return mapped;
     }
 
-    /** Other applications must not choose a channel or destination of this one. */
+    /** Those that begin with {@code nats_} are the listener's own: it has taken none of them from the wire. */
     private static boolean isForChannels(String name) {
         return name.startsWith("nats_")
-                || !(isLocal(name)
-                        || name.equals(TYPES)
-                        || name.equalsIgnoreCase(NatsHeaders.CONTENT_TYPE)
-                        || PublishInstructions.contains(name));
+                || (isOfSenders(name)
+                        && !isLocal(name)
+                        && !name.equals(TYPES)
+                        && !name.equalsIgnoreCase(NatsHeaders.CONTENT_TYPE));
+    }
+
+    /** Other applications must not choose a channel, function or destination of this one, nor how its results are stored. */
+    private static boolean isOfSenders(String name) {
+        return !ControlHeaders.contains(name) && !PublishInstructions.contains(name);
+    }
+
+    /** A type would decode the value, and so change the subject that the application sees. */
+    private static boolean isTypedBySenders(String name) {
+        return isOfSenders(name) && !name.equals(MessageHeaders.CONTENT_TYPE);
     }
 
     private static Map<String, HeaderType> types(@Nullable Object header) {

@@ -102,12 +102,31 @@ class HeaderMapperTest {
                 "Nats-TTL",
                 "errorChannel",
                 "scst_targetDestination",
+                "SCST_partitionOverride",
+                "spring.cloud.stream.sendto.destination",
+                "Spring.Cloud.Function.Definition",
+                "Target-Protocol",
+                "routingSlip",
+                "json__TypeId__",
+                "nats_replyTo",
                 "id",
                 "timestamp",
                 "content-type"
             })
     void shouldNotTakeOverWhatWasMeantForSomebodyElse(String name) {
         assertThat(received(new Headers().put(name, "1"))).doesNotContainKey(name);
+    }
+
+    @Test
+    void shouldNotLetTheSenderChangeWhatDescribesTheMessage() {
+        NatsMessage message = NatsMessage.builder()
+                .subject("users.%61dmin")
+                .headers(new Headers().put(HeaderMapper.TYPES, "text nats_subject", "text nats_message"))
+                .build();
+
+        assertThat(mapper.toSpring(new InboundMessage(message, null).getHeaders()))
+                .containsEntry("nats_subject", "users.%61dmin")
+                .containsEntry("nats_message", message);
     }
 
     @Test
