@@ -395,6 +395,23 @@ class ServerProcessTest {
     }
 
     @Test
+    void shouldNotStartWithAPasswordThatYamlChanges() throws Exception {
+        // given
+        Files.writeString(
+                folder.resolve("application.yaml"),
+                "nats.broker: {host: 127.0.0.1, port: -1, authorization: {user: app, password: 0123}}\n");
+        try (ChildServer server = start()) {
+            // when
+            List<String> lines = server.awaitOutput();
+
+            // then
+            assertThat(String.join("\n", lines))
+                    .contains("nats.broker.authorization.password", "application.yaml", "in quotes");
+            assertThat(server.awaitExit()).isEqualTo(1);
+        }
+    }
+
+    @Test
     void shouldSayWhichPropertyIsWrong() throws Exception {
         try (ChildServer server = start("--nats.broker.max-payload=many")) {
             // when

@@ -1,17 +1,25 @@
 package dev.natsbroker.autoconfigure.broker;
 
+import dev.natsbroker.broker.config.BrokerOptionsBuilder;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.config.JetStreamBatchOptions;
 import dev.natsbroker.broker.config.JetStreamLimitOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
 import org.springframework.boot.convert.DurationStyle;
+import org.springframework.core.env.Environment;
 import org.springframework.util.unit.DataSize;
 
 /** Turns the properties of JetStream into options. */
 final class JetStreamMapping {
     private static final String ALWAYS = "always";
+    private static final ConfigurationPropertyName BLOCK =
+            ConfigurationPropertyName.of(NatsBrokerProperties.PREFIX + ".jetstream");
 
     private JetStreamMapping() {}
 
@@ -30,6 +38,20 @@ final class JetStreamMapping {
                 .maxBufferedBytes(jetStream.maxBufferedSize().toBytes())
                 .uniqueTag(NatsBrokerOptionsMapper.textOrNull(jetStream.uniqueTag()))
                 .lanes(jetStream.lanes());
+    }
+
+    /** As in a file, the block switches JetStream on unless it says otherwise. */
+    static void enableIfConfigured(BrokerOptionsBuilder options, Environment environment) {
+        boolean isConfigured = false;
+        for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+            if (source.getConfigurationProperty(BLOCK.append("enabled")) != null) {
+                return;
+            }
+            isConfigured |= source.containsDescendantOf(BLOCK) == ConfigurationPropertyState.PRESENT;
+        }
+        if (isConfigured) {
+            options.jetStream(jetStream -> jetStream.enabled(true));
+        }
     }
 
     /** As in a file: {@code always} or an interval, of which zero stands for the default. */

@@ -1,11 +1,13 @@
 package dev.natsbroker.autoconfigure.broker;
 
+import dev.natsbroker.autoconfigure.binding.StrictBinding;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
 import dev.natsbroker.broker.config.TlsOptions;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -17,6 +19,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.ssl.SslBundle;
@@ -27,6 +30,7 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
@@ -47,24 +51,28 @@ import org.springframework.util.StringUtils;
 @Conditional(NatsBrokerAutoConfiguration.OnWish.class)
 @ConditionalOnMissingBean(NatsBroker.class)
 @EnableConfigurationProperties(NatsBrokerProperties.class)
-@Import(EmbeddedBrokerConfiguration.class)
+@Import({StrictBinding.class, EmbeddedBrokerConfiguration.class})
 public final class NatsBrokerAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
     BrokerOptions natsBrokerOptions(
             NatsBrokerProperties properties,
+            Environment environment,
             ObjectProvider<SslBundles> sslBundles,
             ObjectProvider<EmbeddedBrokerOptions> embedded,
             ObjectProvider<NatsBrokerOptionsCustomizer> customizers) {
         NatsBrokerOptionsMapper mapper =
                 new NatsBrokerOptionsMapper(name -> sslBundles.getObject().getBundle(name));
-        BrokerOptionsBuilder options =
-                mapper
-                        .map(properties, builder -> embedded.ifAvailable(defaults -> defaults.applyTo(builder)))
-                        .toBuilder();
-        customizers.orderedStream().forEach(customizer -> customizer.customize(options));
-        return options.build();
+        Consumer<BrokerOptionsBuilder> defaults = builder -> {
+            JetStreamMapping.enableIfConfigured(builder, environment);
+            embedded.ifAvailable(ofEmbedded -> ofEmbedded.applyTo(builder));
+        };
+        BrokerOptionsBuilder builder = mapper.map(properties, defaults).toBuilder();
+        customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
+        BrokerOptions options = builder.build();
+        new EmptyLogins(Binder.get(environment)).check(options);
+        return options;
     }
 
     @Bean

@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.broker;
 
+import dev.natsbroker.autoconfigure.binding.StrictBinding;
 import dev.natsbroker.broker.config.AuthorizationOptions;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
@@ -47,16 +48,21 @@ public final class NatsBrokerOptionsMapper {
      * The options that the properties of an environment ask for, without any application context. SSL bundles are those of
      * {@code spring.ssl.bundle}.
      *
-     * @throws org.springframework.boot.context.properties.bind.BindException if a property is unknown or has a wrong type
-     * @throws IllegalArgumentException if a value is out of its range, or contradicts another one
+     * @throws org.springframework.boot.context.properties.bind.BindException if a property is unknown, has a wrong type, or would not be
+     *     read as it is written
+     * @throws IllegalArgumentException if a value is out of its range, or contradicts another one, or is an empty login
      * @throws dev.natsbroker.broker.config.conf.ConfigException if the configuration file cannot be read or has errors
      */
     public static BrokerOptions bind(Environment environment) {
         Binder binder = Binder.get(environment);
-        BindHandler strict = new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter());
+        BindHandler strict = new StrictBinding()
+                .apply(new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter()));
         NatsBrokerProperties properties =
                 binder.bindOrCreate(NatsBrokerProperties.PREFIX, Bindable.of(NatsBrokerProperties.class), strict);
-        return new NatsBrokerOptionsMapper(name -> bundle(binder, name)).map(properties);
+        BrokerOptions options = new NatsBrokerOptionsMapper(name -> bundle(binder, name))
+                .map(properties, builder -> JetStreamMapping.enableIfConfigured(builder, environment));
+        new EmptyLogins(binder).check(options);
+        return options;
     }
 
     private static SslBundle bundle(Binder binder, String name) {

@@ -404,7 +404,7 @@ public record NatsBrokerProperties(
     /**
      * JetStream of the server: streams, consumers, key-value and object stores.
      *
-     * @param enabled Whether the broker has JetStream.
+     * @param enabled Whether the broker has JetStream. It has if any other property of this block is set, unless this is false.
      * @param storeDir Folder of the data, which lies in its subfolder jetstream. In the folder for temporary files by default.
      * @param maxMemoryStore Maximum size of all streams in memory. What the Java heap can hold by default.
      * @param maxFileStore Maximum size of all streams in files. Three quarters of the free disk by default.

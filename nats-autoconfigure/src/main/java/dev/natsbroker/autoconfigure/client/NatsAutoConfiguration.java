@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.client;
 
+import dev.natsbroker.autoconfigure.binding.StrictBinding;
 import dev.natsbroker.spring.core.ConnectionProxy;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
@@ -32,6 +33,7 @@ import org.springframework.core.env.Environment;
 @ConditionalOnBooleanProperty(name = "nats.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(NatsProperties.class)
 @Import({
+    StrictBinding.class,
     NamedConnectionsRegistrar.class,
     NatsTemplatesConfiguration.class,
     NatsTopologyConfiguration.class,

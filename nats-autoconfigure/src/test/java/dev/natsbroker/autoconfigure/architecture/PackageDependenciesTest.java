@@ -18,10 +18,11 @@ import org.junit.jupiter.api.Test;
 class PackageDependenciesTest {
     private static final String BASE = "dev.natsbroker.autoconfigure";
 
-    /** The client's side knows nobody; everything else may know it, and nothing else. */
+    /** The client's side knows only the checks of properties; everything else may know it. */
     private static final Map<String, Set<String>> ALLOWED = Map.of(
-            "client", Set.of(),
-            "broker", Set.of("client"),
+            "binding", Set.of(),
+            "client", Set.of("binding"),
+            "broker", Set.of("binding", "client"),
             "health", Set.of("client"),
             "metrics", Set.of("client"),
             "endpoint", Set.of("client"),

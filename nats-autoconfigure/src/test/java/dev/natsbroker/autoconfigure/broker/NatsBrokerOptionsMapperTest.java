@@ -290,7 +290,8 @@ class NatsBrokerOptionsMapperTest {
     @ParameterizedTest
     @ValueSource(strings = {"always", "ALWAYS", "0", "0s", ""})
     void shouldSyncAlwaysAsAFileDoes(String interval) {
-        assertThat(bind("jetstream.sync-interval=" + interval)).isEqualTo(BrokerOptions.defaults());
+        assertThat(bind("jetstream.enabled=false", "jetstream.sync-interval=" + interval))
+                .isEqualTo(BrokerOptions.defaults());
     }
 
     @Test
@@ -358,7 +359,7 @@ class NatsBrokerOptionsMapperTest {
 
         @Test
         void shouldTakeAnEmptyTextAsNone() {
-            assertThat(bind("authorization.token=", "server-name=")).isEqualTo(BrokerOptions.defaults());
+            assertThat(bind("no-auth-user=", "server-name=")).isEqualTo(BrokerOptions.defaults());
         }
 
         @Test

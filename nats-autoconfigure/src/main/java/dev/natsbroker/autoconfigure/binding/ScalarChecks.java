@@ -1,0 +1,102 @@
+package dev.natsbroker.autoconfigure.binding;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.unit.DataSize;
+
+/** Rejects values that have changed on their way from the file: what YAML takes for a number, a boolean or a block. */
+final class ScalarChecks {
+    private static final Set<String> CREDENTIALS = Set.of("user", "username", "password", "token");
+
+    /** Properties of the type text that take a duration, or a word such as {@code true}. */
+    private static final Set<String> DURATIONS_AS_TEXT = Set.of("handshakefirst", "syncinterval");
+
+    private static final Pattern OPTION_WITH_TEXT = Pattern.compile(".*(user|name|password|token|prefix).*");
+
+    /** Octal with another value than in decimal, or base 60. */
+    private static final Pattern OTHER_BASE = Pattern.compile("[-+]?(0[0_]*[1-7]_*[0-7][0-7_]*|.*:.*)");
+
+    /** From 1000 on, a number was meant as milliseconds, as in Spring Boot. */
+    private static final Pattern SECONDS_OR_MILLIS = Pattern.compile("\\+?0*[1-9][0-9]{0,2}");
+
+    private ScalarChecks() {}
+
+    static void check(Setting setting, ResolvableType target) {
+        boolean isList = Collection.class.isAssignableFrom(target.toClass());
+        Class<?> type = ClassUtils.resolvePrimitiveIfNecessary(
+                isList ? target.asCollection().getGeneric().toClass() : target.toClass());
+        if (type == Duration.class || DURATIONS_AS_TEXT.contains(setting.key())) {
+            requireUnit(setting);
+        } else if (type == DataSize.class || Number.class.isAssignableFrom(type)) {
+            requireDecimal(setting);
+        } else if ((type == String.class || type == Path.class) && !isConvertedLater(setting)) {
+            requireAsWritten(setting, setting, new HashSet<>());
+            rejectAccidentalBlock(setting, isList);
+        }
+    }
+
+    /** The client library makes numbers and booleans of most of its options, so {@code yes} is as good as {@code true}. */
+    private static boolean isConvertedLater(Setting setting) {
+        int depth = setting.name().getNumberOfElements();
+        boolean isOption = setting.name().getElement(1, Form.UNIFORM).equals("options")
+                || (depth > 4 && setting.name().getElement(3, Form.UNIFORM).equals("options"));
+        return isOption && !OPTION_WITH_TEXT.matcher(setting.key()).matches();
+    }
+
+    private static void requireAsWritten(Setting setting, Setting source, Set<String> followed) {
+        if (source.value() instanceof CharSequence) {
+            for (String placeholder : source.placeholders()) {
+                Setting referenced = followed.add(placeholder) ? source.referenced(placeholder) : null;
+                if (referenced != null) {
+                    requireAsWritten(setting, referenced, followed);
+                }
+            }
+            return;
+        }
+        String written = source.written();
+        if (written != null && !written.equals(source.value().toString())) {
+            String kind = source.value() instanceof Boolean ? "a boolean" : "a number";
+            String use = source.name().equals(setting.name()) ? "" : "is used in " + Names.show(setting.name()) + ", ";
+            throw source.rejected(use + "is text, but YAML reads it as " + kind
+                    + " and so changes it; put it in quotes, as in \"0123\"");
+        }
+    }
+
+    private static void rejectAccidentalBlock(Setting setting, boolean isList) {
+        String value = setting.value().toString();
+        if (value.isBlank() && setting.isBlockScalar()) {
+            throw setting.rejected("is empty, since YAML reads a bare " + setting.written()
+                    + " as the start of a block; put it in quotes: \"" + setting.written() + "\"");
+        }
+        if (isList && value.matches("(?s).*[^\\s,]\\s+[^\\s,].*") && setting.isBlockScalar()) {
+            throw setting.rejected("is a YAML block, whose lines become one entry; write a list: [\"a.>\", \"b.>\"]");
+        }
+        if (CREDENTIALS.contains(setting.key()) && value.endsWith("\n") && setting.isBlockScalar()) {
+            throw setting.rejected("ends with the line break of its YAML block; write it on one line, in quotes");
+        }
+    }
+
+    private static void requireDecimal(Setting setting) {
+        String written = setting.value() instanceof Number ? setting.written() : null;
+        if (written != null && OTHER_BASE.matcher(written).matches()) {
+            throw setting.rejected("is " + written + ", which YAML reads as " + setting.value()
+                    + "; write a decimal number without leading zeros");
+        }
+    }
+
+    private static void requireUnit(Setting setting) {
+        requireDecimal(setting);
+        String text = setting.text().strip();
+        if (setting.isBelow(Names.BROKER) && SECONDS_OR_MILLIS.matcher(text).matches()) {
+            throw setting.rejected("is " + text + ", which means seconds in nats.conf and milliseconds in Spring Boot;"
+                    + " write " + text + "s or " + text + "ms");
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package dev.natsbroker.autoconfigure.binding;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+
+/**
+ * Checks each property before it is bound: after that, Spring Boot's failure report would print its value, which may be a secret.
+ * Belongs to the thread of one binding.
+ */
+final class StrictBindHandler extends AbstractBindHandler {
+    private static final String MODULE = "dev.natsbroker.autoconfigure.";
+
+    private final SourceFiles files = new SourceFiles();
+    private final UnknownNames unknownNames = new UnknownNames();
+    private boolean active;
+
+    StrictBindHandler(BindHandler parent) {
+        super(parent);
+    }
+
+    @Override
+    public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
+        Class<?> type = target.getType().toClass();
+        if (context.getDepth() == 0) {
+            active = (name.equals(Names.CLIENT) || name.equals(Names.BROKER))
+                    && type.getName().startsWith(MODULE);
+        } else if (active) {
+            unknownNames.addKnown(name);
+            if (Map.class.isAssignableFrom(type)) {
+                new MapKeys(name, files).check(context.getSources());
+            }
+            Setting setting = Setting.find(name, context, files);
+            if (setting != null) {
+                ScalarChecks.check(setting, target.getType());
+                AccessChecks.check(setting, type);
+            }
+        }
+        return super.onStart(name, target, context);
+    }
+
+    @Override
+    public void onFinish(
+            ConfigurationPropertyName name, Bindable<?> target, BindContext context, @Nullable Object result)
+            throws Exception {
+        super.onFinish(name, target, context, result);
+        if (active && context.getDepth() == 0) {
+            unknownNames.check(name, context.getSources());
+        }
+    }
+}
