@@ -48,12 +48,26 @@ public final class Subjects {
     /** Whether the text is a legal subject of the configuration: valid, and free of blanks and line ends. */
     public static boolean isValid(String subject) {
         byte[] b = bytes(subject);
-        for (byte value : b) {
-            if (value == ' ' || value == '\t' || value == '\n' || value == '\r' || value == '\f') {
-                return false;
+        return !hasWhitespace(b, 0, b.length) && subject.indexOf('\f') < 0 && isValid(b, 0, b.length);
+    }
+
+    /**
+     * Whether there is a blank or a line end, which would forge arguments or operations in a control line. To be asked of every subject that
+     * comes from a header, JSON or an archive instead of a control line.
+     */
+    public static boolean hasWhitespace(byte[] b, int off, int len) {
+        for (int i = off; i < off + len; i++) {
+            if (b[i] == ' ' || b[i] == '\t' || b[i] == '\n' || b[i] == '\r') {
+                return true;
             }
         }
-        return isValid(b, 0, b.length);
+        return false;
+    }
+
+    /** @see #hasWhitespace(byte[], int, int) */
+    public static boolean hasWhitespace(String text) {
+        byte[] b = bytes(text);
+        return hasWhitespace(b, 0, b.length);
     }
 
     /** Whether no token is exactly {@code *} or {@code >}; {@code foo*} is literal. Says nothing about empty tokens. */

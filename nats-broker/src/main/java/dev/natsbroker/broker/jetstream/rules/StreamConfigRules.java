@@ -51,13 +51,11 @@ public final class StreamConfigRules {
     }
 
     /**
-     * What the reference checks only after it has looked for a stream of the same name: filters of origins (10049), and
-     * subjects that another stream captures (10065).
+     * What the reference checks only after it has looked for a stream of the same name: subjects that another stream captures (10065).
      *
      * @param others all other streams of the account
      */
     public static void checkAgainstOthers(StreamConfig config, Collection<StreamConfig> others) {
-        StreamOriginRules.checkFilters(config);
         refuseIf(
                 others.stream().anyMatch(other -> StreamSubjectRules.collide(config.subjects(), other.subjects())),
                 JetStreamError.STREAM_SUBJECT_OVERLAP);

@@ -32,6 +32,7 @@ final class StreamOriginRules {
         checkSources(result, streams);
         ExternalRules.check(result, streams);
         OriginCycles.refuse(result, streams);
+        checkFilters(result);
         return result;
     }
 
@@ -47,6 +48,8 @@ final class StreamOriginRules {
 
     private static void checkMirror(StreamConfig config, StreamSource mirror) {
         checkConsumer(mirror, JetStreamError.MIRROR_DURABLE_CONSUMER_INVALID);
+        // The name becomes a part of the subject of the request for a consumer.
+        refuseIf(Subjects.hasWhitespace(mirror.name()), JetStreamError.MIRROR_INVALID_STREAM_NAME);
         refuseIf(hasBothKindsOfFilters(mirror), JetStreamError.MIRROR_MULTIPLE_FILTERS_NOT_ALLOWED);
         refuseIf(config.subjectDeleteMarkerTtlNanos() > 0, "subject delete markers forbidden on mirrors");
         List<SubjectTransformConfig> transforms = mirror.subjectTransforms();
@@ -138,11 +141,8 @@ final class StreamOriginRules {
         }
     }
 
-    /**
-     * The check of filters without transforms. The reference makes it after it has looked for a stream of that name, and
-     * answers with error 10049.
-     */
-    static void checkFilters(StreamConfig config) {
+    /** The check of filters without transforms, for which the reference answers with error 10049. */
+    private static void checkFilters(StreamConfig config) {
         StreamSource mirror = config.mirror();
         if (mirror != null) {
             checkFilter(mirror, "' for the mirror invalid subject");

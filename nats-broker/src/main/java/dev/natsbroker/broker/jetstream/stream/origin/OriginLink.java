@@ -9,8 +9,10 @@ import dev.natsbroker.broker.jetstream.model.StreamSource;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.DeliveryReply;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.runtime.Timers;
+import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -118,8 +120,7 @@ abstract class OriginLink {
         asking = request;
         String replySubject = "$JSC.R." + names.nextConsumerName();
         answers = stream.host().subscribe(replySubject, null, answer -> answered(request, answer));
-        int receivers =
-                stream.host().publisher().publish(request.write(stream.host().outbound(), replySubject));
+        int receivers = publish(request.write(stream.host().outbound(), replySubject));
         long timeout = request.isDurable() ? DURABLE_ANSWER_NANOS : ANSWER_NANOS;
         // Without anybody who could answer, there is nothing to wait for: the API may not be there yet.
         answerTimeout = timers().after(receivers == 0 ? 0 : timeout, () -> timedOut(request, receivers > 0));
@@ -166,7 +167,7 @@ abstract class OriginLink {
             connectSoon();
         } else if (refusal != null) {
             failed(refusal);
-        } else if (!answer.isComplete()) {
+        } else if (!answer.isComplete() || (!request.isDurable() && !Subjects.isValid(answer.deliverSubject()))) {
             failed(setupFailed("invalid consumer create response"));
         } else if (request.isDurable() && !answer.acknowledgesByFlow()) {
             failed(requiresFlowControl());
@@ -257,7 +258,15 @@ abstract class OriginLink {
     }
 
     private void send(byte[] subject, byte[] block) {
-        stream.host().publisher().publish(stream.host().outbound().to(subject).body(block, NO_CONSUMER));
+        publish(stream.host().outbound().to(subject).body(block, NO_CONSUMER));
+    }
+
+    /** Any client may play the origin and name a subject in a header, and a stored configuration may be older than its checks. */
+    private int publish(OutboundMessage message) {
+        Message view = message.view();
+        return Subjects.hasWhitespace(view.subjectBuffer(), view.subjectOffset(), view.subjectLength())
+                ? 0
+                : stream.host().publisher().publish(message);
     }
 
     /** Ends the connection and makes another one, from the sequence after {@link #originSequence}. */

@@ -124,7 +124,9 @@ public final class ScheduleChecks {
     private static @Nullable JetStreamError subjects(IncomingMessage incoming, StreamConfig config) {
         byte[] target = incoming.headers().copy(PublishHeader.SCHEDULE_TARGET);
         byte[] source = incoming.headers().copy(PublishHeader.SCHEDULE_SOURCE);
-        if (!Subjects.isValidPublish(target, 0, target.length) || isSubject(incoming, target)) {
+        if (!Subjects.isValidPublish(target, 0, target.length)
+                || Subjects.hasWhitespace(target, 0, target.length)
+                || isSubject(incoming, target)) {
             return JetStreamError.MESSAGE_SCHEDULES_TARGET_INVALID;
         }
         if (source.length > 0

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
 import dev.natsbroker.broker.jetstream.stream.message.TimeText;
+import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -44,7 +45,9 @@ final class ScheduledPublish {
         byte[] target = headers.copy(PublishHeader.SCHEDULE_TARGET);
         long now = stream.services().clock().epochNanos();
         long next = parsed == null ? MessageSchedule.NEVER : parsed.next(entry.dueNanos(), now);
-        if (parsed == null || next == MessageSchedule.NEVER || target.length == 0) {
+        // A schedule from an archive was never checked.
+        boolean hasTarget = target.length > 0 && !Subjects.hasWhitespace(target, 0, target.length);
+        if (parsed == null || next == MessageSchedule.NEVER || !hasTarget) {
             return false;
         }
         StoredMessage content = content(store);
