@@ -54,7 +54,7 @@ final class RestoreReceiver {
     private final ArchiveReader archive = new ArchiveReader();
     private @Nullable Subscription subscription;
     private Timers.@Nullable Timer timer;
-    private @Nullable String problem;
+    private @Nullable ApiError problem;
     private long bytes;
     private boolean ended;
 
@@ -124,7 +124,7 @@ final class RestoreReceiver {
 
     private void taken(byte[] reply, @Nullable Throwable failure) {
         if (failure != null && problem == null) {
-            problem = textOf(failure);
+            problem = errorOf(failure);
         }
         if (reply.length > 0) {
             request.served().publish(reply, NOTHING, NOTHING);
@@ -149,7 +149,7 @@ final class RestoreReceiver {
                 }
             }
         } catch (ArchiveException | GoJsonException e) {
-            problem = e.getMessage();
+            problem = errorOf(e);
         }
         return messages.isEmpty()
                 ? CompletableFuture.completedFuture(null)
@@ -173,11 +173,11 @@ final class RestoreReceiver {
     private void finish(byte[] reply) {
         close();
         if (problem == null && !archive.isComplete()) {
-            problem = archive.isEmpty() ? "EOF" : "s2: corrupt input";
+            problem = JetStreamError.STREAM_RESTORE.with(archive.isEmpty() ? "EOF" : "s2: corrupt input");
         }
         if (problem != null) {
             request.account().restores().abort(restore);
-            answer(reply, failure(JetStreamError.STREAM_RESTORE.with(problem)));
+            answer(reply, failure(problem));
             return;
         }
         restore.run(this::skipToEnd);

@@ -29,15 +29,20 @@ final class ConsumerChecks {
         if (config.direct() || config.sourcing()) {
             return;
         }
-        long ofStream = consumers.stream().config().maxConsumers();
-        long max =
-                ofStream > 0 ? ofStream : account.context().options().limits().defaultMaxConsumers();
+        long max = maxOf(consumers.stream().config(), account);
         long ofAccount =
                 account.resources().consumersMax(consumers.stream().config().numReplicas());
         boolean isAccountFull = ofAccount >= 0 && account.resources().consumers() >= ofAccount;
         if (isAccountFull || max > 0 && consumers.count() >= max) {
             throw JetStreamError.MAXIMUM_CONSUMERS_LIMIT.toException();
         }
+    }
+
+    /** How many consumers a stream may have; not positive for any number. */
+    static long maxOf(StreamConfig stream, JetStreamAccount account) {
+        return stream.maxConsumers() > 0
+                ? stream.maxConsumers()
+                : account.context().options().limits().defaultMaxConsumers();
     }
 
     /** Fails if a new configuration of the stream has limits that its consumers violate. */

@@ -7,7 +7,6 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /**
@@ -64,14 +63,13 @@ public final class StreamRestore {
         return steps;
     }
 
-    /** Appends a message where it was. Called on the stream's lane, with rising sequences. */
+    /** Appends a message where it was, or fails if the stream may not store it. Called on the stream's lane. */
     public static void append(Stream stream, NewMessage message) {
-        if (message.sequence <= stream.store().lastSequence()) {
-            throw new CompletionException(new IllegalArgumentException("sequences do not rise"));
-        }
+        RestoreChecks.requireStorable(stream, message);
         if (message.sequence > stream.store().lastSequence() + 1) {
             stream.store().skipTo(message.sequence - 1, message.timeNanos);
         }
         stream.store().append(message);
+        stream.usage().grown(); // restores that run at once share the limits
     }
 }

@@ -10,6 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The streams of an account that are being restored: they are written, but nobody sees them. Whoever makes or restores a stream of the
@@ -72,6 +74,7 @@ public final class StreamRestores {
                 .add(restore.steps()
                         .thenCompose(done -> restore.opened())
                         .thenCompose(stream -> stream.services().lane().ask(() -> {
+                            RestoreChecks.requireAllowed(restore.consumers(), config, account);
                             StreamConsumers consumers = new StreamConsumers(entry, stream);
                             restore.consumers().forEach(consumers::restore);
                             stream.start();
@@ -83,12 +86,19 @@ public final class StreamRestores {
                                         account.forget(entry);
                                         entry.failed();
                                         discard(restore);
-                                        throw JetStreamError.STREAM_RESTORE.toException(String.valueOf(failure));
+                                        throw refusalOf(failure);
                                     }
                                     entry.opened(consumers.stream(), consumers);
                                     return entry;
                                 },
                                 account.runner()));
+    }
+
+    private static JetStreamException refusalOf(@Nullable Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof JetStreamException refusal
+                ? refusal
+                : JetStreamError.STREAM_RESTORE.toException(String.valueOf(cause));
     }
 
     /** Takes back what was restored so far. */

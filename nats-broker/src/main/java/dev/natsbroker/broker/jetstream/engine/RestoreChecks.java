@@ -1,0 +1,83 @@
+package dev.natsbroker.broker.jetstream.engine;
+
+import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.jetstream.model.Names;
+import dev.natsbroker.broker.jetstream.model.StorageType;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.rules.ConsumerConfigRules;
+import dev.natsbroker.broker.jetstream.rules.ServerLimits;
+import dev.natsbroker.broker.jetstream.store.NewMessage;
+import dev.natsbroker.broker.jetstream.stream.Stream;
+import dev.natsbroker.broker.subject.Subjects;
+import java.util.Map;
+
+/**
+ * An archive comes from a client, so what it holds passes the checks that a publish or a request for a consumer would. Called on the
+ * stream's lane.
+ */
+final class RestoreChecks {
+    /** A stored message may have grown by headers of the server, such as that of its source. */
+    private static final int SERVER_HEADERS_MAX = 16 << 10;
+
+    private RestoreChecks() {}
+
+    /** Fails unless {@code stream} may store the message. */
+    static void requireStorable(Stream stream, NewMessage message) {
+        if (message.sequence <= stream.store().lastSequence()) {
+            throw refusal("sequences do not rise");
+        }
+        if (message.subjectLength == 0
+                || Subjects.hasWhitespace(message.subject, message.subjectOffset, message.subjectLength)) {
+            throw refusal("message sequence " + message.sequence + " has an invalid subject");
+        }
+        long size = (long) message.headersLength + message.payloadLength;
+        long max = stream.host().maxPayload();
+        if (message.payloadLength > max || size > max + SERVER_HEADERS_MAX) {
+            throw refusal("message sequence " + message.sequence + " exceeds maximum payload size");
+        }
+        if (stream.usage().roomFor(size + message.subjectLength) != null) {
+            JetStreamError error = stream.config().storage() == StorageType.MEMORY
+                    ? JetStreamError.MEMORY_RESOURCES_EXCEEDED
+                    : JetStreamError.STORAGE_RESOURCES_EXCEEDED;
+            throw refusal(error.toError().toString());
+        }
+    }
+
+    /** Fails unless a stream of {@code account} may have all these consumers. */
+    static void requireAllowed(Map<String, ConsumerArchive> consumers, StreamConfig stream, JetStreamAccount account) {
+        AccountResources resources = account.resources();
+        ServerLimits limits = StreamRules.limitsOf(account, resources.limitsOf(stream.numReplicas()));
+        long accountMax = resources.consumersMax(stream.numReplicas());
+        long streamMax = ConsumerChecks.maxOf(stream, account);
+        long ofAccount = resources.consumers();
+        long ofStream = 0;
+        for (Map.Entry<String, ConsumerArchive> consumer : consumers.entrySet()) {
+            ConsumerConfig config = consumer.getValue().config();
+            ofAccount++;
+            ofStream += config.direct() || config.sourcing() ? 0 : 1;
+            try {
+                requireValid(consumer.getKey(), config, stream, limits);
+                if ((accountMax >= 0 && ofAccount > accountMax) || (streamMax > 0 && ofStream > streamMax)) {
+                    throw JetStreamError.MAXIMUM_CONSUMERS_LIMIT.toException();
+                }
+            } catch (JetStreamException e) {
+                throw refusal("failed to add consumer " + Subjects.quote(consumer.getKey()) + ": " + e.error());
+            }
+        }
+    }
+
+    private static void requireValid(String name, ConsumerConfig config, StreamConfig stream, ServerLimits limits) {
+        if (!Names.isValid(name)) {
+            throw JetStreamError.CONSUMER_BAD_DURABLE_NAME.toException();
+        }
+        // A stream may be restored with fewer replicas than it had, and its consumers follow it.
+        ConsumerConfigRules.forCreate(config.toBuilder().numReplicas(0).build(), stream, false, limits);
+        ConsumerChecks.requireValidLength(config);
+    }
+
+    private static JetStreamException refusal(String reason) {
+        return JetStreamError.STREAM_RESTORE.toException(reason);
+    }
+}
