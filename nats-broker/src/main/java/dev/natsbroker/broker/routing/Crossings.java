@@ -23,9 +23,9 @@ final class Crossings {
         /** Who has asked in the requests that crossed last. */
         final RequestInfo.Recent requesters = new RequestInfo.Recent();
 
-        /** The account of the leaf node that has published it; null if it comes from elsewhere. */
+        /** The account in which the request was first published; null for a response. */
         @Nullable
-        String leafAccount;
+        String firstAccount;
         /** The account that it goes to. */
         String account = "";
 
@@ -53,7 +53,7 @@ final class Crossings {
         }
         Crossing next = crossings.get(depth++);
         next.account = account;
-        next.leafAccount = null;
+        next.firstAccount = null;
         return next;
     }
 

@@ -34,7 +34,7 @@ public final class RequestInfo {
     private record Written(
             RequestInfo info,
             @Nullable MessageOrigin origin,
-            @Nullable String account,
+            String account,
             long roundTripNanos,
             @Nullable String service,
             HeaderEdit header) {}
@@ -48,12 +48,11 @@ public final class RequestInfo {
      * The header. It replaces one that the request has: services trust it.
      *
      * @param origin who asks; null for a leaf node and the server itself
-     * @param leafAccount the account of the leaf node that asks, or null
+     * @param firstAccount the account in which the request was published
      * @param service the account that imports the service from a third one, if the request came through it
      */
-    HeaderEdit header(
-            @Nullable MessageOrigin origin, @Nullable String leafAccount, @Nullable String service, Recent recent) {
-        String account = origin == null ? leafAccount : origin.account();
+    HeaderEdit header(@Nullable MessageOrigin origin, String firstAccount, @Nullable String service, Recent recent) {
+        String account = origin == null ? firstAccount : origin.account();
         long roundTrip = origin == null ? 0 : origin.roundTripNanos();
         int slot = (System.identityHashCode(origin) ^ System.identityHashCode(this)) & (recent.written.length - 1);
         Written known = recent.written[slot];
@@ -61,16 +60,16 @@ public final class RequestInfo {
                 || known.info != this
                 || known.origin != origin
                 || known.roundTripNanos != roundTrip
-                || !Objects.equals(known.account, account)
+                || !known.account.equals(account)
                 || !Objects.equals(known.service, service)) {
-            String value = origin == null && account != null ? ofLeafNode(account, service) : json(origin, service);
+            String value = origin == null ? ofAccount(account, service) : json(origin, service);
             known = new Written(this, origin, account, roundTrip, service, new HeaderEdit("Nats-Request-Info", value));
             recent.written[slot] = known;
         }
         return known.header;
     }
 
-    private static String ofLeafNode(String account, @Nullable String service) {
+    private static String ofAccount(String account, @Nullable String service) {
         StringBuilder json = new StringBuilder("{");
         appendAccount(json, account, service);
         return json.append('}').toString();

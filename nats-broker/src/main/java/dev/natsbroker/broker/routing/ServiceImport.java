@@ -5,6 +5,7 @@ import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.HeaderEdit;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.MessageOrigin;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.subject.SubjectPairing;
@@ -65,26 +66,26 @@ public final class ServiceImport implements AccountBridge {
         if (isOfOtherServer || !crossings.mayBegin()) {
             return 0; // the server that the requester is connected to has done it
         }
-        return trace == null ? send(request, source, router, null) : sendTraced(request, source, router, trace);
+        return trace == null ? send(request, router, null) : sendTraced(request, router, trace);
     }
 
-    private int sendTraced(Message request, MessageSource source, Router router, Trace trace) {
+    private int sendTraced(Message request, Router router, Trace trace) {
         trace.imported(
                 exporter.name(),
                 request,
                 subjects.map(request.subjectBuffer(), request.subjectOffset(), request.subjectLength()));
         byte[] destination = Objects.requireNonNullElse(TraceHeaders.destination(request), trace.destination());
         if (!terms.allowsTrace() || !TraceHeaders.isUsable(destination)) {
-            return trace.isOnly() ? 0 : send(TracedDelivery.disabled(request), source, router, null);
+            return trace.isOnly() ? 0 : send(TracedDelivery.disabled(request), router, null);
         }
         // Other servers report in the account of the service; their reports come back as responses do.
         HeaderEdit wayBack =
                 new HeaderEdit(TraceHeaders.DESTINATION, responses.expectReports(destination, importer, router));
         Message onward = wayBack.copy(request, new OutboundMessage());
-        return send(trace.isOnly() ? onward : TraceHeaders.delivering(onward), source, router, trace);
+        return send(trace.isOnly() ? onward : TraceHeaders.delivering(onward), router, trace);
     }
 
-    private int send(Message request, MessageSource source, Router router, @Nullable Trace trace) {
+    private int send(Message request, Router router, @Nullable Trace trace) {
         Crossings crossings = router.crossings();
         Crossings.@Nullable Crossing before = crossings.isUnderWay() ? crossings.current() : null;
         boolean isAnswered = request.hasReply() && (trace == null || !trace.isOnly());
@@ -95,11 +96,6 @@ public final class ServiceImport implements AccountBridge {
                 isAnswered ? responses.expect(request, importer, terms, measurement, router) : OpenRequests.NONE;
         Crossings.Crossing crossing = crossings.begin(exporter.name());
         try {
-            if (before != null) {
-                crossing.leafAccount = before.leafAccount;
-            } else if (source.kind() == ConnectionKind.LEAF) {
-                crossing.leafAccount = importer.name();
-            }
             write(request, before, expected, crossing, router.batch());
             if (measurement != null) {
                 measurement.handedOver();
@@ -131,7 +127,14 @@ public final class ServiceImport implements AccountBridge {
             byte[] reply = responses.subjectOf(expected, batch.subjectSpace(ServiceResponses.SUBJECT_LENGTH));
             message.reply(reply, 0, ServiceResponses.SUBJECT_LENGTH);
         }
-        info.header(request.origin(), crossing.leafAccount, before == null ? null : before.account, crossing.requesters)
+        String first = before == null || before.firstAccount == null ? importer.name() : before.firstAccount;
+        crossing.firstAccount = first;
+        MessageOrigin origin = request.origin();
+        // The service acts for the account that imports it, which is named wherever the requester belongs to another
+        // one.
+        boolean isPassedOn =
+                before != null || (origin != null && !origin.account().equals(importer.name()));
+        info.header(origin, first, isPassedOn ? importer.name() : null, crossing.requesters)
                 .copyBody(request, message);
     }
 }

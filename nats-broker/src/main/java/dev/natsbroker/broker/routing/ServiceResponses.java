@@ -2,6 +2,7 @@ package dev.natsbroker.broker.routing;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.MessageOrigin;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.runtime.BrokerClock;
@@ -226,11 +227,16 @@ public final class ServiceResponses implements AccountBridge {
     private static int publishTo(byte[] inbox, int length, Message response, RouteCache routes, Router router) {
         byte[] own = response.subjectBuffer();
         int ownOffset = response.subjectOffset();
+        MessageOrigin responder = response.origin();
         response.reroute(inbox, 0, length);
+        response.origin(
+                null); // the requester chooses the reply subject, and a service there must not take the responder for
+        // its client
         try {
             return router.publish(response, routes, MessageSource.SERVICE_IMPORT);
         } finally {
             response.reroute(own, ownOffset, SUBJECT_LENGTH);
+            response.origin(responder);
         }
     }
 }

@@ -69,7 +69,7 @@ final class ApiRequest {
 
     /**
      * The account that asks by way of the system account, because its client is connected to a server without JetStream; null if the system account
-     * asks for itself.
+     * asks for itself. Of a chain of imports the last account counts. A header that names nobody gives the empty name, which no account has.
      */
     @Nullable
     String requester() {
@@ -78,10 +78,11 @@ final class ApiRequest {
             return null;
         }
         try {
-            JsonNode name = GoJson.tree(info.getBytes(StandardCharsets.UTF_8)).get("acc");
-            return name == null || !name.isString() ? null : name.asString();
+            JsonNode who = GoJson.tree(info.getBytes(StandardCharsets.UTF_8));
+            JsonNode name = who.has("svc") ? who.path("svc") : who.path("acc");
+            return name.isString() ? name.asString() : "";
         } catch (JacksonException e) {
-            return null;
+            return "";
         }
     }
 
