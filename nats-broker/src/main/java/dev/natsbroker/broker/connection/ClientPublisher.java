@@ -68,10 +68,21 @@ final class ClientPublisher implements MessageOrigin {
         Trace way = tracing.isSampled(message, routes) ? tracing.begin(message, routes, connection.traced()) : null;
         if (way == null) {
             publish(tracing.disabled(message), routes, null); // or other servers would trace it
-        } else if (way.isOfAccount() || isAllowed(way.destination(), 0, way.destination().length, null)) {
+        } else if (way.isOfAccount() || mayReportTo(way.destination())) {
             publish(message, routes, way);
             way.end();
         }
+    }
+
+    /** A permission to respond is for one response, while every server on the way sends a report. */
+    private boolean mayReportTo(byte[] subject) {
+        Permissions permissions = login.permissions();
+        if (isReserved(subject, 0, subject.length)
+                || (permissions != null && !permissions.mayPublish(subject, 0, subject.length))) {
+            denySubject(subject, 0, subject.length, null);
+            return false;
+        }
+        return true;
     }
 
     private void publish(Message message, RouteCache routes, @Nullable Trace way) {

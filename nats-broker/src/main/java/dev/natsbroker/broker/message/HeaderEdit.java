@@ -52,8 +52,7 @@ public final class HeaderEdit {
         int line = message.bodyOffset();
         while (line < end) {
             int length = HeaderLines.lineEnd(bytes, line, end) - line;
-            boolean isReplaced = length >= name.length && Subjects.equal(name, 0, bytes, line, name.length);
-            if (length > 0 && !isReplaced) {
+            if (length > 0 && !isReplaced(bytes, line, line + length)) {
                 kept += length + LINE_END.length;
                 if (target != null) {
                     target.put(bytes, line, length).put(LINE_END);
@@ -62,5 +61,15 @@ public final class HeaderEdit {
             line += length + LINE_END.length;
         }
         return kept;
+    }
+
+    /** Client libraries also end a line at an LF without CR, so the name counts there, too. */
+    private boolean isReplaced(byte[] bytes, int line, int end) {
+        for (int at = line; at <= end - name.length; at++) {
+            if ((at == line || bytes[at - 1] == '\n') && Subjects.equal(name, 0, bytes, at, name.length)) {
+                return true;
+            }
+        }
+        return false;
     }
 }
