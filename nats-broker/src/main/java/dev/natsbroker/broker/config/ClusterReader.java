@@ -6,10 +6,12 @@ import dev.natsbroker.broker.config.value.ConfigScalars;
 import dev.natsbroker.broker.config.value.ConfigScalars.HostPort;
 import dev.natsbroker.broker.config.value.Keys;
 import dev.natsbroker.broker.config.value.Problems;
+import dev.natsbroker.broker.config.value.SubjectSyntax;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the {@code cluster} block. */
@@ -54,7 +56,7 @@ final class ClusterReader {
             case "pool_size" -> options.poolSize(Keys.toInt(value.integer()));
             case "accounts" -> options.accounts(ConfigScalars.strings("accounts", value, problems));
             case "authorization" -> authorization(options, value);
-            case "permissions" -> permissions(options, permissions.read(value));
+            case "permissions" -> permissions(options, value);
             case "compression" -> {} // declined, as the protocol allows
             default -> time(options, key, value);
         }
@@ -94,7 +96,7 @@ final class ClusterReader {
                         case "token" -> throw value.error("Cluster authorization does not support tokens");
                         case "users" -> throw value.error("Cluster authorization does not allow multiple users");
                         case "permissions" -> {
-                            permissions(options, permissions.read(value));
+                            permissions(options, value);
                             problems.invalidUse(
                                     "authorization",
                                     value,
@@ -106,8 +108,21 @@ final class ClusterReader {
         options.login(login[0] == null || login[0].isEmpty() ? null : new ServerLogin(login[0], login[1]));
     }
 
-    private static void permissions(ClusterOptions.Builder options, PermissionOptions rules) {
+    private void permissions(ClusterOptions.Builder options, ConfigValue value) {
+        PermissionOptions rules = permissions.read(value);
+        // Routes filter by subject alone, so an entry with a queue group would have no effect.
+        requireSubjects("allow", Objects.requireNonNullElse(rules.subscribe().allow(), List.of()), value);
+        requireSubjects("deny", rules.subscribe().deny(), value);
         options.importSubjects(rules.publish()).exportSubjects(rules.subscribe());
+    }
+
+    private static void requireSubjects(String list, List<String> entries, ConfigValue value) {
+        for (String entry : entries) {
+            if (!SubjectSyntax.isValid(entry)) {
+                throw value.error(
+                        "cluster export " + list + ": subject " + GoFormat.quote(entry) + " is not a valid subject");
+            }
+        }
     }
 
     /** URLs of other servers. */

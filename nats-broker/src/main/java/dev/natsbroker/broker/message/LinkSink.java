@@ -22,7 +22,7 @@ public interface LinkSink extends MessageSink {
         return false;
     }
 
-    /** What would keep {@code message} from going this way, or null; asked for traces. */
+    /** What would keep {@code message} from going this way, or null; asked for traces, and before a queue group is left to it. */
     default @Nullable Obstacle obstacleTo(Message message) {
         return null;
     }

@@ -192,11 +192,18 @@ final class WideDelivery {
         }
         for (int i = 0; i < size; i++) {
             Subscription member = matches.member(group, (first + i) % size);
-            if (distance(member, source) == distance && offerMember(message, member, matches.queue(group))) {
+            if (distance(member, source) == distance
+                    && isReachable(member, message)
+                    && offerMember(message, member, matches.queue(group))) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** A server that may not have the message would take the turn of the whole group. */
+    private static boolean isReachable(Subscription member, Message message) {
+        return !(member.sink() instanceof LinkSink link) || link.obstacleTo(message) == null;
     }
 
     private boolean offerMember(Message message, Subscription member, byte[] queue) {
