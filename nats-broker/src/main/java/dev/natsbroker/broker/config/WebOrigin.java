@@ -51,9 +51,4 @@ public record WebOrigin(String scheme, String host, int port) {
             throw new IllegalArgumentException("the port is not a number", e);
         }
     }
-
-    /** Whether this is the same host and port. */
-    public boolean hasAddressOf(WebOrigin other) {
-        return host.equals(other.host) && port == other.port;
-    }
 }

@@ -128,7 +128,7 @@ final class RequestCheck {
         try {
             WebOrigin origin = WebOrigin.parse(text);
             WebOrigin here = WebOrigin.of(encrypted ? "https" : "http", headers.get(HttpHeaderNames.HOST, ""));
-            if (sameOrigin && !origin.hasAddressOf(here)) {
+            if (sameOrigin && !origin.equals(here)) {
                 return "not same origin";
             }
             return allowedOrigins.isEmpty() || allowedOrigins.contains(origin) ? null : "not in the allowed list";
