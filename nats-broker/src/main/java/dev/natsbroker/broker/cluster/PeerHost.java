@@ -1,14 +1,17 @@
 package dev.natsbroker.broker.cluster;
 
+import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.protocol.PeerDecoder;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.transport.PinnedKeys;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** What all connections to other servers share. Thread-safe. */
 public final class PeerHost {
@@ -73,5 +76,25 @@ public final class PeerHost {
     /** Chance, for several threads. */
     public RandomGenerator random() {
         return random;
+    }
+
+    /**
+     * After a reload of TLS: ends the connections whose keys are no longer pinned. A handshake that is under way goes by the old pins, so it is
+     * ended, too.
+     *
+     * @param kind as the connections were made with
+     */
+    public void closeUnpinned(String kind, @Nullable TlsOptions before, @Nullable TlsOptions now) {
+        PinnedKeys pinned = PinnedKeys.of(now);
+        if (pinned.equals(PinnedKeys.of(before))) {
+            return;
+        }
+        for (PeerConnection connection : statistics.open(kind)) {
+            connection.loop().run(() -> {
+                if (!pinned.allows(connection.tls())) {
+                    connection.tlsFailed("certificate not pinned", false);
+                }
+            });
+        }
     }
 }

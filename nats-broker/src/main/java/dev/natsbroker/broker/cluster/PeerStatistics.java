@@ -2,6 +2,7 @@ package dev.natsbroker.broker.cluster;
 
 import dev.natsbroker.broker.protocol.CloseReason;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -38,6 +39,16 @@ public final class PeerStatistics {
             case SLOW_CONSUMER_PENDING_BYTES, SLOW_CONSUMER_WRITE_DEADLINE -> slow.incrementAndGet();
             case STALE_CONNECTION -> stale.incrementAndGet();
             default -> {}
+        }
+    }
+
+    /** The open connections of a kind, also those that have not logged in. */
+    List<PeerConnection> open(String kind) {
+        lock.lock();
+        try {
+            return open.stream().filter(each -> each.kindName().equals(kind)).toList();
+        } finally {
+            lock.unlock();
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.transport;
 
-import dev.natsbroker.broker.auth.PinnedCertificates;
 import dev.natsbroker.broker.config.TlsKeyMaterial;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.runtime.BrokerClock;
@@ -26,7 +25,7 @@ final class PeerCheck {
      */
     @Nullable
     String problemOf(List<X509Certificate> peer) {
-        if (!PinnedCertificates.allow(options.pinnedCerts(), peer)) {
+        if (!PinnedKeys.of(options).allowsChain(peer)) {
             return "certificate not pinned";
         }
         TlsKeyMaterial material = options.keyMaterial();

@@ -52,6 +52,8 @@ public final class Gateways {
 
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final String KIND = "Gateway";
+
     private final PeerHost host;
     private final Accounts accounts;
     private final LoopContext owner;
@@ -91,7 +93,9 @@ public final class Gateways {
 
     /** Takes over other settings, for the connections from now on. */
     void apply(GatewaySettings changed) {
+        GatewaySettings before = settings;
         settings = changed;
+        host.closeUnpinned(KIND, before.options().tls(), changed.options().tls());
     }
 
     // ---- what connections ask ----
@@ -216,7 +220,7 @@ public final class Gateways {
     void opened(PeerSocket socket, @Nullable RemoteCluster cluster) {
         PeerConnection connection = new PeerConnection(
                 host,
-                "Gateway",
+                KIND,
                 settings.limits(),
                 socket.loop(),
                 socket.address(),

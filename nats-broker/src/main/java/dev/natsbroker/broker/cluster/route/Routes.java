@@ -57,6 +57,8 @@ public final class Routes {
     /** By then those who have heard of a new server have connected to it, so that it does not dial them at the same time. */
     private static final long GOSSIP_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private static final String KIND = "Router";
+
     private final PeerHost host;
     private final Accounts accounts;
     private final LoopContext owner;
@@ -181,12 +183,7 @@ public final class Routes {
     /** A socket is open, which {@code request} has asked for unless it is null; on its loop. */
     void opened(PeerSocket socket, @Nullable RouteRequest request) {
         PeerConnection connection = new PeerConnection(
-                host,
-                "Router",
-                settings.limits(),
-                socket.loop(),
-                socket.address(),
-                made -> new Route(made, this, request));
+                host, KIND, settings.limits(), socket.loop(), socket.address(), made -> new Route(made, this, request));
         if (request == null) {
             socket.accept(connection, settings.tls());
         } else {
@@ -425,6 +422,7 @@ public final class Routes {
         // Before the reload returns: the next connection must meet the new certificate and credentials.
         RouteSettings before = settings;
         settings = changed;
+        host.closeUnpinned(KIND, before.options().tls(), changed.options().tls());
         info.updateAndGet(said -> said.withChangesOf(before.info(), changed.info()));
         owner.run(() -> {
             dialers.retainConfigured(configured).forEach(this::disconnect);

@@ -1,0 +1,41 @@
+package dev.natsbroker.broker.transport;
+
+import dev.natsbroker.broker.config.TlsOptions;
+import dev.natsbroker.broker.link.TlsInfo;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.cert.X509Certificate;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@code pinned_certs} of a port.
+ *
+ * @param digests SHA-256 of each SubjectPublicKeyInfo in lower-case hex; empty to allow any key
+ */
+public record PinnedKeys(Set<String> digests) {
+    /** Those of a port with this TLS, or without TLS. */
+    public static PinnedKeys of(@Nullable TlsOptions tls) {
+        return new PinnedKeys(tls == null ? Set.of() : tls.pinnedCerts());
+    }
+
+    /** Whether a connection may stay; {@code handshake} is null if there was none, or it has not finished. */
+    public boolean allows(@Nullable TlsInfo handshake) {
+        return allowsChain(handshake == null ? List.of() : handshake.peerCertificates());
+    }
+
+    boolean allowsChain(List<X509Certificate> peer) {
+        return digests.isEmpty() || (!peer.isEmpty() && digests.contains(keyDigest(peer.get(0))));
+    }
+
+    private static String keyDigest(X509Certificate certificate) {
+        try {
+            byte[] info = certificate.getPublicKey().getEncoded();
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(info));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("The JDK has no SHA-256", e);
+        }
+    }
+}
