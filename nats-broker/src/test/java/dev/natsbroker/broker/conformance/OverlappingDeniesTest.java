@@ -94,6 +94,15 @@ class OverlappingDeniesTest {
         }
     }
 
+    @Test
+    void shouldServeAQueueGroupOfALeafNodeWhereItIsNotDenied() {
+        try (LeafPeer leaf = leafNode("LS+ work.* closed 1\r\n")) {
+            publish("work.b", "work.a");
+
+            leaf.expectUntilPong("LMSG work.a | closed 0", "");
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"work.b, closed", "work.secret, open"})
     void shouldServeAQueueGroupInAnotherClusterWhenALeafNodeIsDenied(String subject, String queue) {

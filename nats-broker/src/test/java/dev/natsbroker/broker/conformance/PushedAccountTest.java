@@ -13,6 +13,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** What a new JWT of an account changes, and what it must leave alone. */
@@ -100,6 +102,18 @@ class PushedAccountTest {
         try (JetStreamWire client = connect()) {
             assertThat(client.publish("S.a", "")).contains("\"seq\":1");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1L << 31, 1L << 32, (1L << 32) + 1})
+    void shouldNotTruncateLimitsBeyond32Bits(long limit) {
+        String sizes = "'subs':" + limit + ",'payload':" + limit;
+        operated.push(ACCOUNT, limits(sizes + ",'conn':" + limit + ",'leaf':" + limit));
+        operated.logIn(ACCOUNT);
+
+        RawClient client = operated.logIn(Tokens.user(ACCOUNT, USER, "", sizes));
+
+        client.send("SUB a 1\r\nSUB b 2\r\nPUB b 2\r\nok\r\n").expect("MSG b 2 2\r\nok\r\n");
     }
 
     @Test

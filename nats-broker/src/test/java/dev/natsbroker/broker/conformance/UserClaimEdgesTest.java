@@ -6,14 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.auth.NKey;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Unusual permissions, templates and times in the JWT of a user. */
 class UserClaimEdgesTest {
@@ -63,10 +66,42 @@ class UserClaimEdgesTest {
         assertThat(knockAt(hour, 22, 6).readLine()).startsWith(answer);
     }
 
+    @Test
+    void shouldLetAUserStayUntilTheLastOfItsOpenWindowsEnds() {
+        RawClient client = knockAt(12, 11, 14, 10, 20).expect("PONG\r\n");
+
+        client.send("SUB in 1\r\nPUB $SYS.REQ.USER.INFO in 0\r\n\r\n").readLine();
+
+        long nanos =
+                new JsonMapper().readTree(client.readLine()).at("/data/expires").asLong();
+        assertThat(Duration.ofNanos(nanos)).isGreaterThan(Duration.ofHours(6));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"x", "tag(", "unknown()"})
     void shouldRefuseAnUnknownFunctionInADeny(String function) {
         assertThat(knockWithTemplate("'pub':{'deny':['a.{{" + function + "}}']}", "")
+                        .readLine())
+                .isEqualTo(REFUSED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"x", "unknown()"})
+    void shouldRefuseAnUnknownFunctionInAnAllow(String function) {
+        assertThat(knockWithTemplate("'pub':{'allow':['b','a.{{" + function + "}}']}", "")
+                        .readLine())
+                .isEqualTo(REFUSED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"allow", "deny"})
+    void shouldRefuseAListThatExpandsToMoreThan4096Subjects(String list) {
+        String tags = IntStream.range(0, 50)
+                .mapToObj(i -> "'a:" + i + "','b:" + i + "'")
+                .collect(Collectors.joining(","));
+        String subjects = "['x.{{tag(a)}}.{{tag(b)}}','y.{{tag(a)}}.{{tag(b)}}']";
+
+        assertThat(knockWithTemplate("'pub':{'" + list + "':" + subjects + "}", tags)
                         .readLine())
                 .isEqualTo(REFUSED);
     }

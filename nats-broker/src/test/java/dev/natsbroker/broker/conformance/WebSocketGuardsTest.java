@@ -39,7 +39,7 @@ class WebSocketGuardsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a.example", "http://"})
+    @ValueSource(strings = {"a.example", "ftp://a.example", "http://"})
     void shouldNotStartWithAnOriginThatNoBrowserSends(String origin) {
         assertThatThrownBy(() -> start("allowed_origins: \"" + origin + '"').close())
                 .hasMessageContaining("allowed origin");

@@ -81,7 +81,7 @@ class PinnedCertificatesReloadTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"CLUSTER", "GATEWAY"})
+    @EnumSource
     void shouldCloseOnlyWhoIsNoLongerPinned(Port port) throws IOException {
         String key = TlsFiles.keyDigest("client");
         try (NatsBroker broker = NatsBroker.builder()
