@@ -23,8 +23,8 @@ final class ScalarChecks {
     /** Octal with another value than in decimal, or base 60. */
     private static final Pattern OTHER_BASE = Pattern.compile("[-+]?(0[0_]*[1-7]_*[0-7][0-7_]*|.*:.*)");
 
-    /** From 1000 on, a number was meant as milliseconds, as in Spring Boot. */
-    private static final Pattern SECONDS_OR_MILLIS = Pattern.compile("\\+?0*[1-9][0-9]{0,2}");
+    /** From 100 on, a number works as milliseconds, as in Spring Boot, and applications may rely on that. */
+    private static final Pattern SECONDS_OR_MILLIS = Pattern.compile("\\+?0*[1-9][0-9]?");
 
     private ScalarChecks() {}
 

@@ -333,7 +333,7 @@ class StrictBindingTest {
         assertRejected(() -> broker("authorization.timeout: 2"), "authorization.timeout", "2s or 2ms");
         assertRejected(() -> broker("jetstream.sync-interval: 10"), "sync-interval", "10s or 10ms");
         assertRejected(() -> broker("max-connections: 0100"), "max-connections", "as 64");
-        assertThat(broker("authorization.timeout: 2000").authTimeout()).isEqualTo(Duration.ofSeconds(2));
+        assertThat(broker("authorization.timeout: 500").authTimeout()).isEqualTo(Duration.ofMillis(500));
         assertThat(broker("max-connections: 1_000").limits().maxConnections()).isEqualTo(1000);
         assertThat(broker("tls: {min-version: 1.3, handshake-first: yes}").tls())
                 .isNotNull();

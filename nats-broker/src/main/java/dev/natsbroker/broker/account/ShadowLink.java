@@ -28,16 +28,35 @@ public record ShadowLink(LinkSink link, StreamImport imported) implements LinkSi
     }
 
     @Override
+    public boolean servesQueue(Message message, byte[] queue, DeliveryBatch batch) {
+        byte[] subject = message.subjectBuffer();
+        int offset = message.subjectOffset();
+        int length = message.subjectLength();
+        mapSubject(message, batch);
+        try {
+            return link.servesQueue(message, queue, batch);
+        } finally {
+            message.reroute(subject, offset, length);
+        }
+    }
+
+    @Override
     public boolean forward(Message message, MessageSource source, QueueNames queues, DeliveryBatch batch) {
         byte[] subject = message.subjectBuffer();
         int offset = message.subjectOffset();
         int length = message.subjectLength();
-        byte[] there = batch.subjectSpace(imported.subjects().roomFor(length));
-        message.reroute(there, 0, imported.subjects().map(subject, offset, length, there));
+        mapSubject(message, batch);
         try {
             return link.forward(message, source, queues, batch);
         } finally {
             message.reroute(subject, offset, length); // for the next receiver
         }
+    }
+
+    private void mapSubject(Message message, DeliveryBatch batch) {
+        int length = message.subjectLength();
+        byte[] there = batch.subjectSpace(imported.subjects().roomFor(length));
+        message.reroute(
+                there, 0, imported.subjects().map(message.subjectBuffer(), message.subjectOffset(), length, there));
     }
 }

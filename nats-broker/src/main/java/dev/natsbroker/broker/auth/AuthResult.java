@@ -13,12 +13,12 @@ public sealed interface AuthResult {
     /**
      * The peer is rejected, with an error that tells it no details.
      *
-     * @param reason for the log, and for the auth callout's account
+     * @param reason for the log
      * @param refusal for the peer, and for monitoring
-     * @param serviceAccount the account whose auth callout was asked; null if none was
+     * @param callout what the auth callout has to do with it; null if none was asked
      */
     record Rejected(
-            String reason, Refusal refusal, @Nullable String serviceAccount) implements AuthResult {
+            String reason, Refusal refusal, @Nullable ByCallout callout) implements AuthResult {
         /** By the server itself. */
         public Rejected(String reason, Refusal refusal) {
             this(reason, refusal, null);
@@ -29,6 +29,16 @@ public sealed interface AuthResult {
             this(reason, Refusal.CREDENTIALS);
         }
     }
+
+    /**
+     * An auth callout was asked, and has not admitted the peer.
+     *
+     * @param account the account of the service, which gets an event
+     * @param reason for that event
+     * @param entry the user whose JWT the peer has shown, as whom events name it; null outside of operator mode
+     */
+    record ByCallout(
+            String account, String reason, @Nullable UserIdentity entry) {}
 
     /** What a peer was rejected for. */
     enum Refusal {

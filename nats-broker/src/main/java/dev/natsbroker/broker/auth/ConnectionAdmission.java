@@ -72,7 +72,7 @@ public final class ConnectionAdmission {
         if (proxy != null && !proxies.trusts(proxy)) {
             return CompletableFuture.completedFuture(ended(known, Refusal.PROXY_NOT_TRUSTED));
         }
-        if (!PinnedCertificates.allow(port.policy().pinnedCerts(), credentials.certs())) {
+        if (!port.policy().pinned().allows(credentials.certs())) {
             return CompletableFuture.completedFuture(ended(known, Refusal.CREDENTIALS));
         }
         return port.authenticator()
@@ -99,7 +99,7 @@ public final class ConnectionAdmission {
     /** Subscriptions cannot move to another account, so the peer has to log in again. */
     private static AuthResult inSameAccount(UserIdentity known, AuthResult result) {
         if (result instanceof AuthResult.Rejected rejected) {
-            return rejected.serviceAccount() == null ? ended(known, rejected.refusal()) : rejected;
+            return rejected.callout() == null ? ended(known, rejected.refusal()) : rejected;
         }
         String account = ((AuthResult.Accepted) result).identity().accountName();
         return account.equals(known.accountName()) ? result : ended(known, Refusal.CREDENTIALS);

@@ -10,7 +10,6 @@ import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.config.UserOptions;
 import dev.natsbroker.broker.config.WebSocketOptions;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
@@ -52,7 +51,7 @@ final class PortPolicies {
     }
 
     private PortPolicy ofClients(ConnectionType type, @Nullable TlsOptions tls, AuthorizationOptions rules) {
-        return withUsersOfServer(type, maps(tls), pinnedBy(tls), rules, BrokerOptions.GLOBAL_ACCOUNT);
+        return withUsersOfServer(type, maps(tls), PinnedKeys.of(tls), rules, BrokerOptions.GLOBAL_ACCOUNT);
     }
 
     /** @param transport the TLS of the socket, which for a WebSocket is not that of the leaf node port */
@@ -64,15 +63,15 @@ final class PortPolicies {
                     .noAuthUser(noAuthUser)
                     .required(server.required() || leafs.authRequired())
                     .build();
-            return withUsersOfServer(type, maps, pinnedBy(transport), rules, accountOrDefault(leafs.account()));
+            return withUsersOfServer(type, maps, PinnedKeys.of(transport), rules, accountOrDefault(leafs.account()));
         }
         UserTable own =
                 new UserTable(leafs.users().stream().map(this::userOf).toList(), maps ? Set.of(type) : Set.of());
-        return new PortPolicy(type, own, true, maps, pinnedBy(transport), null, null, null, null);
+        return new PortPolicy(type, own, true, maps, PinnedKeys.of(transport), null, null, null, null);
     }
 
     private PortPolicy withUsersOfServer(
-            ConnectionType type, boolean maps, Collection<String> pinned, AuthorizationOptions rules, String account) {
+            ConnectionType type, boolean maps, PinnedKeys pinned, AuthorizationOptions rules, String account) {
         String user = rules.user();
         String token = rules.token();
         boolean saysNothing = user == null
@@ -161,10 +160,6 @@ final class PortPolicies {
 
     private static boolean maps(@Nullable TlsOptions tls) {
         return tls != null && tls.verifyAndMap();
-    }
-
-    private static Collection<String> pinnedBy(@Nullable TlsOptions tls) {
-        return tls == null ? List.of() : tls.pinnedCerts();
     }
 
     private static String accountOrDefault(@Nullable String name) {

@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.auth;
 
 import dev.natsbroker.broker.config.ConnectionType;
-import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param users those who have a name or an NKey
  * @param hasOwnUsers whether these belong to this port alone, so that no auth callout or operator is asked
  * @param mapsCertificates whether the peer's certificate names its user ({@code verify_and_map})
- * @param pinnedCerts digests of the only keys that certificates may have; empty for any
+ * @param pinned the only keys that certificates may have
  * @param singleUser the one user beside the table; null for none
  * @param tokenHolder whoever knows the token; null if there is no token
  * @param noAuthUser whom a peer without credentials becomes; null if it is rejected
@@ -22,7 +21,7 @@ record PortPolicy(
         UserTable users,
         boolean hasOwnUsers,
         boolean mapsCertificates,
-        Collection<String> pinnedCerts,
+        PinnedKeys pinned,
         @Nullable ConfiguredUser singleUser,
         @Nullable ConfiguredUser tokenHolder,
         @Nullable ConfiguredUser noAuthUser,

@@ -1,11 +1,13 @@
 package dev.natsbroker.broker.cluster;
 
+import dev.natsbroker.broker.auth.PinnedKeys;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.protocol.PeerDecoder;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
-import dev.natsbroker.broker.transport.PinnedKeys;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -91,7 +93,8 @@ public final class PeerHost {
         }
         for (PeerConnection connection : statistics.open(kind)) {
             connection.loop().run(() -> {
-                if (!pinned.allows(connection.tls())) {
+                TlsInfo handshake = connection.tls();
+                if (!pinned.allows(handshake == null ? List.of() : handshake.peerCertificates())) {
                     connection.tlsFailed("certificate not pinned", false);
                 }
             });

@@ -51,4 +51,9 @@ public record WebOrigin(String scheme, String host, int port) {
             throw new IllegalArgumentException("the port is not a number", e);
         }
     }
+
+    /** Whether this is the same host and port, whatever the scheme. */
+    public boolean hasAddressOf(WebOrigin other) {
+        return host.equals(other.host) && port == other.port;
+    }
 }

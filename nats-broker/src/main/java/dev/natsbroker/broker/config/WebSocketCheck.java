@@ -52,10 +52,15 @@ final class WebSocketCheck {
     }
 
     private static void requireOrigin(String origin) {
+        String scheme;
         try {
-            WebOrigin.parse(origin);
+            scheme = WebOrigin.parse(origin).scheme();
         } catch (IllegalArgumentException e) {
             throw new ConfigException("unable to parse allowed origin: parse \"" + origin + "\": " + e.getMessage());
+        }
+        if (!scheme.equals("http") && !scheme.equals("https")) {
+            throw new ConfigException(
+                    "unable to parse allowed origin \"" + origin + "\": its scheme has to be http or https");
         }
     }
 

@@ -43,6 +43,8 @@ final class Login implements Authentication.Peer {
     private RouteCache routes;
     /** The name that a client gave which was rejected: monitoring shows who tried. */
     private volatile @Nullable String refusedName;
+    /** The user whose JWT a client has shown that an auth callout has then rejected. */
+    private volatile @Nullable UserIdentity refusedEntry;
 
     /** Read by publishers' threads as well, which have to see what a reload forbids. */
     private volatile @Nullable Permissions permissions;
@@ -178,7 +180,9 @@ final class Login implements Authentication.Peer {
         if (!bound || session.isConnecting()) {
             refusedName = credentials().displayName();
         }
-        tellService(rejection);
+        if (rejection.callout() != null) {
+            tellService(rejection.callout());
+        }
         Refusal refusal = rejection.refusal();
         if (refusal.error() == ProtocolError.AUTHORIZATION_VIOLATION) {
             clients.log().error(connection.label() + rejection.reason());
@@ -186,15 +190,15 @@ final class Login implements Authentication.Peer {
         session.fail(refusal.error(), refusal.closeReason());
     }
 
-    private void tellService(AuthResult.Rejected rejection) {
-        String name = rejection.serviceAccount();
-        Account asked = name == null ? null : clients.accounts().find(name);
+    private void tellService(AuthResult.ByCallout callout) {
+        refusedEntry = bound ? null : callout.entry();
+        Account asked = clients.accounts().find(callout.account());
         if (asked != null) {
             ClosedClient client = new ClosedClient(
                     connection.snapshot(false),
                     CloseReason.AUTHENTICATION_FAILURE,
                     clients.clock().now());
-            clients.watcher().refusedByService(client, asked, rejection.reason());
+            clients.watcher().refusedByService(client, asked, callout.reason());
         }
     }
 
@@ -295,7 +299,7 @@ final class Login implements Authentication.Peer {
     /** The name that monitoring shows, or null. */
     @Nullable
     String userName() {
-        UserIdentity known = authentication.identity();
+        UserIdentity known = shown();
         String refused = refusedName;
         return refused != null || known == null ? refused : known.name();
     }
@@ -310,12 +314,18 @@ final class Login implements Authentication.Peer {
     /** What the user's token says; null outside of operator mode. */
     @Nullable
     SignedUser signed() {
-        UserIdentity known = authentication.identity();
+        UserIdentity known = shown();
         return known == null ? null : known.signed();
     }
 
+    private @Nullable UserIdentity shown() {
+        UserIdentity entry = refusedEntry;
+        return entry == null ? authentication.identity() : entry;
+    }
+
     String accountName() {
-        return account.name();
+        UserIdentity entry = refusedEntry;
+        return entry == null ? account.name() : entry.accountName();
     }
 
     /** The user as log lines name it. */

@@ -55,6 +55,15 @@ final class Callouts {
         }
     }
 
+    /** The service has answered with an error. */
+    private static final class ServiceError extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        ServiceError(String error) {
+            super(error);
+        }
+    }
+
     private final CalloutServer server;
     private final BrokerOptions options;
     private final TokenSigner signer;
@@ -84,17 +93,22 @@ final class Callouts {
                         answer -> {
                             try {
                                 return accept.apply(read(service, user, answer));
+                            } catch (ServiceError e) {
+                                return rejected(service, entry, "Auth callout service returned an error: ", e);
                             } catch (InvalidTokenException e) {
-                                return CompletableFuture.completedFuture(
-                                        rejected(service, String.valueOf(e.getMessage())));
+                                return rejected(service, entry, "", e);
                             }
                         },
                         slow);
     }
 
-    private static AuthResult rejected(Service service, String why) {
-        return new AuthResult.Rejected(
-                "authentication error - auth callout: " + why, AuthResult.Refusal.CREDENTIALS, service.account());
+    /** @param eventPrefix what nats-server puts before the reason in the event */
+    private static CompletionStage<AuthResult> rejected(
+            Service service, @Nullable UserIdentity entry, String eventPrefix, RuntimeException why) {
+        return CompletableFuture.completedFuture(new AuthResult.Rejected(
+                "authentication error - auth callout: " + why.getMessage(),
+                AuthResult.Refusal.CREDENTIALS,
+                new AuthResult.ByCallout(service.account(), eventPrefix + why.getMessage(), entry)));
     }
 
     private byte[] request(Service service, String user, Credentials credentials, @Nullable UserIdentity entry) {
@@ -147,7 +161,7 @@ final class Callouts {
         }
         String error = envelope.nats().path("error").asString("");
         if (!error.isEmpty()) {
-            throw new InvalidTokenException(error);
+            throw new ServiceError(error);
         }
         String granted = envelope.nats().path("jwt").asString("");
         Token grantedUser = Token.read(granted, Token.Kind.USER);

@@ -22,7 +22,7 @@ record UserTemplate(Token account, Token user) {
     private static final int SUBJECTS_MAX = 4096;
     private static final List<String> EVERYTHING = List.of(">");
 
-    /** @throws InvalidTokenException if a denied subject cannot be filled in: nobody could tell what is denied */
+    /** @throws InvalidTokenException if a function is unknown, a list grows too long, or a denied subject cannot be filled in */
     PermissionOptions fill(PermissionOptions template) {
         return new PermissionOptions(rules(template.publish()), rules(template.subscribe()), template.responses());
     }
@@ -35,14 +35,25 @@ record UserTemplate(Token account, Token user) {
                 throw new InvalidTokenException("the template denies " + subject + ", which does not fit this user");
             }
             deny.addAll(filled);
+            requireFew(deny.size());
         }
         List<String> allow = template.allow();
         if (allow == null) {
             return new SubjectRules(null, deny);
         }
-        List<String> allowed =
-                allow.stream().flatMap(subject -> subjects(subject).stream()).toList();
+        List<String> allowed = new ArrayList<>();
+        for (String subject : allow) {
+            allowed.addAll(subjects(subject));
+            requireFew(allowed.size());
+        }
         return allowed.isEmpty() ? new SubjectRules(null, EVERYTHING) : new SubjectRules(allowed, deny);
+    }
+
+    private static void requireFew(long subjects) {
+        if (subjects > SUBJECTS_MAX) {
+            throw new InvalidTokenException(
+                    "a list of the template stands for more than " + SUBJECTS_MAX + " subjects");
+        }
     }
 
     /** What a subject stands for; nothing if the user has no such value. */
@@ -50,9 +61,7 @@ record UserTemplate(Token account, Token user) {
         List<String> filled = List.of(template);
         for (Matcher next = PLACEHOLDER.matcher(template); next.find(); ) {
             List<String> values = values(next.group(1).strip().toLowerCase(Locale.ROOT));
-            if (values.isEmpty() || (long) filled.size() * values.size() > SUBJECTS_MAX) {
-                return List.of();
-            }
+            requireFew((long) filled.size() * values.size());
             String placeholder = next.group();
             filled = filled.stream()
                     .flatMap(subject -> values.stream()
@@ -70,7 +79,7 @@ record UserTemplate(Token account, Token user) {
         }
         Matcher tag = TAG.matcher(function);
         if (!tag.matches()) {
-            return List.of();
+            throw new InvalidTokenException("the template has the unknown function {{" + function + "}}");
         }
         String prefix = tag.group(2).strip() + ':';
         Token owner = tag.group(1) == null ? user : account;

@@ -12,7 +12,7 @@ final class UserTimes {
     private UserTimes() {}
 
     /**
-     * When the window ends that the user is in now, in seconds since 1970; 0 if there are no windows.
+     * When the last of the windows ends that the user is in now, in seconds since 1970; 0 if there are no windows.
      *
      * @param claims the fields {@code times} and {@code times_location}
      * @throws InvalidTokenException if no window is open, or one cannot be read
@@ -22,6 +22,7 @@ final class UserTimes {
         if (windows.isEmpty()) {
             return 0;
         }
+        long latest = 0;
         try {
             String location = claims.path("times_location").asString("");
             ZonedDateTime here = now.atZone(location.isEmpty() ? ZoneId.systemDefault() : ZoneId.of(location));
@@ -35,12 +36,15 @@ final class UserTimes {
                         : !time.isBefore(start) && time.isBefore(end);
                 if (isOpen) {
                     ZonedDateTime until = here.with(end);
-                    return (until.isAfter(here) ? until : until.plusDays(1)).toEpochSecond();
+                    latest = Math.max(latest, (until.isAfter(here) ? until : until.plusDays(1)).toEpochSecond());
                 }
             }
         } catch (DateTimeException e) {
             throw new InvalidTokenException("its times cannot be read: " + e.getMessage());
         }
-        throw new InvalidTokenException("the user may not connect at this time of the day");
+        if (latest == 0) {
+            throw new InvalidTokenException("the user may not connect at this time of the day");
+        }
+        return latest;
     }
 }

@@ -27,6 +27,11 @@ public interface LinkSink extends MessageSink {
         return null;
     }
 
+    /** Whether members of {@code queue} at the other server may have {@code message}. Called on the thread that owns {@code batch}. */
+    default boolean servesQueue(Message message, byte[] queue, DeliveryBatch batch) {
+        return true;
+    }
+
     /** How many ways of the same kind are shorter: a queue group is served by the nearest one that has it. */
     default int rank() {
         return 0;

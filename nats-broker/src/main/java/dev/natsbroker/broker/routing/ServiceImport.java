@@ -130,8 +130,7 @@ public final class ServiceImport implements AccountBridge {
         String first = before == null || before.firstAccount == null ? importer.name() : before.firstAccount;
         crossing.firstAccount = first;
         MessageOrigin origin = request.origin();
-        // The service acts for the account that imports it, which is named wherever the requester belongs to another
-        // one.
+        // The service acts for the account that imports it, so that is named if the requester is of another.
         boolean isPassedOn =
                 before != null || (origin != null && !origin.account().equals(importer.name()));
         info.header(origin, first, isPassedOn ? importer.name() : null, crossing.requesters)

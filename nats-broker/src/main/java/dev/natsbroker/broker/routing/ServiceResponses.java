@@ -229,9 +229,8 @@ public final class ServiceResponses implements AccountBridge {
         int ownOffset = response.subjectOffset();
         MessageOrigin responder = response.origin();
         response.reroute(inbox, 0, length);
-        response.origin(
-                null); // the requester chooses the reply subject, and a service there must not take the responder for
-        // its client
+        // The requester chooses the reply subject: a service there must not take the responder for its client.
+        response.origin(null);
         try {
             return router.publish(response, routes, MessageSource.SERVICE_IMPORT);
         } finally {

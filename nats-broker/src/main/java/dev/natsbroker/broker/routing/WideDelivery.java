@@ -207,11 +207,14 @@ final class WideDelivery {
     }
 
     private boolean offerMember(Message message, Subscription member, byte[] queue) {
-        if (member.sink() instanceof LinkSink link) {
-            departureTo(link).queues.add(queue);
-            return true;
+        if (!(member.sink() instanceof LinkSink link)) {
+            return offer(message, member);
         }
-        return offer(message, member);
+        boolean isServed = link.servesQueue(message, queue, batch);
+        if (isServed) {
+            departureTo(link).queues.add(queue);
+        }
+        return isServed;
     }
 
     /**

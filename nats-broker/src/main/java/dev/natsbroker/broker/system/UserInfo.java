@@ -19,16 +19,15 @@ record UserInfo(
         @OmitEmpty @Nullable String userName,
         @OmitEmpty @Nullable Granted permissions,
         @OmitEmpty long expires) {
-    /** What the user may do; what is not restricted is left out. */
+    /** What the user may do; both directions are always named. */
     record Granted(
-            @OmitEmpty @Nullable Rules publish,
-            @OmitEmpty @Nullable Rules subscribe,
+            Rules publish,
+            Rules subscribe,
             @OmitEmpty @Nullable Responses responses) {}
 
     record Rules(@OmitEmpty List<String> allow, @OmitEmpty List<String> deny) {
-        static @Nullable Rules of(SubjectRules rules) {
-            List<String> allow = Objects.requireNonNullElse(rules.allow(), List.of());
-            return allow.isEmpty() && rules.deny().isEmpty() ? null : new Rules(allow, rules.deny());
+        static Rules of(SubjectRules rules) {
+            return new Rules(Objects.requireNonNullElse(rules.allow(), List.of()), rules.deny());
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.transport;
 
+import dev.natsbroker.broker.auth.PinnedKeys;
 import dev.natsbroker.broker.config.TlsKeyMaterial;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.runtime.BrokerClock;
@@ -25,7 +26,7 @@ final class PeerCheck {
      */
     @Nullable
     String problemOf(List<X509Certificate> peer) {
-        if (!PinnedKeys.of(options).allowsChain(peer)) {
+        if (!PinnedKeys.of(options).allows(peer)) {
             return "certificate not pinned";
         }
         TlsKeyMaterial material = options.keyMaterial();

@@ -141,14 +141,16 @@ class CalloutLoginTest {
 
     @Test
     void shouldShowTheNameThatWasSaidIfTheAnswerHasNone() throws IOException {
-        start(conf(""), TO_APP);
+        start(conf(""), new Grant(TO_APP.claims(), "'pub':{'deny':['x']}"));
         JetStreamWire admin = as("admin", "secret");
         int connects = admin.listen("$SYS.ACCOUNT.APP.CONNECT");
 
         JsonNode info =
                 as("alice", "secret").ask("$SYS.REQ.USER.INFO", "").json().path("data");
 
-        assertThat(info).hasToString("{\"user\":\"alice\",\"account\":\"APP\",\"account_name\":\"APP\"}");
+        assertThat(info)
+                .hasToString("{\"user\":\"alice\",\"account\":\"APP\",\"account_name\":\"APP\","
+                        + "\"permissions\":{\"publish\":{\"deny\":[\"x\"]},\"subscribe\":{}}}");
         JsonNode client = admin.next(connects).json().path("client");
         assertThat(client.path("user").asString()).isEqualTo("alice");
         assertThat(client.path("issuer_key").asString()).isEqualTo("APP");

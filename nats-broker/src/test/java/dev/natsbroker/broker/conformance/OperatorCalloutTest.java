@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.auth.NKey;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,6 +104,32 @@ class OperatorCalloutTest {
         assertThat(options.path("jwt").stringValue()).isEqualTo(Tokens.user(ASKING, SENTINEL, "", BEARER));
         assertThat(options.path("pass").stringValue()).isEqualTo("secret");
         client.close();
+    }
+
+    @Test
+    void shouldNameTheUserOfTheJwtInTheRequestAndInTheEventOfARefusal() {
+        int refusals = service.listen("$SYS.ACCOUNT.CLIENT.AUTH.ERR");
+        String entry = Tokens.user(ASKING, SENTINEL, "", BEARER + ",'tags':['team:a']");
+        try (RawClient client = server.connect(jwt(entry))) {
+            JetStreamWire.Message request = service.next(requests);
+            JsonNode claims = claims(request.payload());
+            service.post(
+                    request.reply(),
+                    Tokens.sign(
+                            ASKING,
+                            claims.at("/nats/user_nkey").stringValue(),
+                            "authorization_response",
+                            "'aud':'" + claims.path("iss").stringValue() + "'",
+                            "'error':'no'"));
+            client.expect("-ERR 'Authorization Violation'\r\n");
+
+            JsonNode event = service.next(refusals).json();
+            assertThat(event.path("reason").stringValue()).isEqualTo("Auth callout service returned an error: no");
+            for (JsonNode shown : List.of(claims.at("/nats/client_info"), event.path("client"))) {
+                assertThat(shown.path("user").stringValue()).isEqualTo(SENTINEL.publicKey());
+                assertThat(shown.path("tags")).hasToString("[\"team:a\"]");
+            }
+        }
     }
 
     /** {@code signed} stands for a token that wants the nonce signed, which the client does not do. */

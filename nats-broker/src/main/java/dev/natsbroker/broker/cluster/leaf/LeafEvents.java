@@ -31,13 +31,16 @@ final class LeafEvents {
 
     /** @param user the name that it has said */
     void rejected(PeerInfo said, @Nullable String user, AuthResult.Rejected rejection) {
+        AuthResult.ByCallout callout = rejection.callout();
+        UserIdentity entry = callout == null ? null : callout.entry();
         if (origin == null) {
-            origin = describe(said, Account.DEFAULT_NAME, user, null);
+            origin = entry == null
+                    ? describe(said, Account.DEFAULT_NAME, user, null)
+                    : describe(said, entry.accountName(), entry.name(), entry.signed());
         }
-        String service = rejection.serviceAccount();
-        Account asked = service == null ? null : nodes.account(service);
-        if (asked != null) {
-            nodes.watcher().refusedByService(origin, asked, rejection.reason());
+        Account asked = callout == null ? null : nodes.account(callout.account());
+        if (callout != null && asked != null) {
+            nodes.watcher().refusedByService(origin, asked, callout.reason());
         }
     }
 

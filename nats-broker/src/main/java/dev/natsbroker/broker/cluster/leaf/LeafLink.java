@@ -150,6 +150,12 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
     }
 
     @Override
+    public boolean servesQueue(Message message, byte[] queue, DeliveryBatch batch) {
+        return peer.rules()
+                .maySendToQueue(message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), queue);
+    }
+
+    @Override
     public boolean forward(Message message, MessageSource from, QueueNames queues, DeliveryBatch batch) {
         if (node.isClosing()
                 || !peer.rules().maySend(message.subjectBuffer(), message.subjectOffset(), message.subjectLength())) {

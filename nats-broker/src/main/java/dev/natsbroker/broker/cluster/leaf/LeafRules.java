@@ -7,6 +7,7 @@ import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,10 +19,12 @@ final class LeafRules {
     private static final List<String> OF_SYSTEM = List.of("$JSC.>", "$NRG.>", "$JS.API.>", "$KV.>", "$OBJ.>");
     private static final SubjectGate WITHOUT_REPLICAS = SubjectGate.without(List.of("$NRG.>"));
 
+    /** An entry {@code "subject queue"} that denies messages to the other side. */
+    private record QueueDeny(byte[] subject, byte[] queue) {}
+
     private final SubjectGate out;
     private final SubjectGate in;
-    /** Entries {@code "subject queue"} that deny messages to the other side, each in its two parts. */
-    private final List<String[]> deniedGroups;
+    private final QueueDeny[] deniedGroups;
 
     private final @Nullable ResponsePermits responses;
     private final boolean isSystem;
@@ -47,7 +50,8 @@ final class LeafRules {
         this.deniedGroups = out.deny().stream()
                 .map(entry -> entry.strip().split("\\s+", -1))
                 .filter(parts -> parts.length == 2 && Subjects.isValid(parts[0]) && Subjects.isValid(parts[1]))
-                .toList();
+                .map(parts -> new QueueDeny(bytes(parts[0]), bytes(parts[1])))
+                .toArray(QueueDeny[]::new);
         this.responses = responses;
         this.isSystem = isSystem;
         this.isOpen = responses == null && out.equals(SubjectRules.allowAll()) && in.equals(SubjectRules.allowAll());
@@ -65,16 +69,26 @@ final class LeafRules {
         return (isOpen && buffer[offset] != '$') || out.passes(buffer, offset, length);
     }
 
-    /** Whether members of a queue group at the other side may have the messages of their subscription. */
+    /** Whether members of a queue group at the other side may have any message of their subscription. */
     boolean mayServe(byte[] subject, byte[] queue) {
-        return deniedGroups.isEmpty()
-                || deniedGroups.stream()
-                        .noneMatch(entry ->
-                                Subjects.collides(entry[0], text(subject)) && Subjects.matches(entry[1], text(queue)));
+        return Stream.of(deniedGroups)
+                .noneMatch(deny -> Subjects.covers(deny.subject(), subject) && Subjects.matches(deny.queue(), queue));
     }
 
-    private static String text(byte[] bytes) {
-        return new String(bytes, StandardCharsets.UTF_8);
+    /** Whether they may have a message with this subject. */
+    boolean maySendToQueue(byte[] buffer, int offset, int length, byte[] queue) {
+        for (QueueDeny deny : deniedGroups) {
+            byte[] filter = deny.subject();
+            if (Subjects.matches(filter, 0, filter.length, buffer, offset, length)
+                    && Subjects.matches(deny.queue(), queue)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     /** {@code message} leaves for the other side, which may answer it then. */
@@ -103,6 +117,6 @@ final class LeafRules {
 
     /** Whether the hub may have something for a subscription here. */
     boolean mayAsk(String subject) {
-        return in.passesPartOf(subject.getBytes(StandardCharsets.UTF_8));
+        return in.passesPartOf(bytes(subject));
     }
 }

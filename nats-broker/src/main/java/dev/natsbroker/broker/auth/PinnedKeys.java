@@ -1,7 +1,6 @@
-package dev.natsbroker.broker.transport;
+package dev.natsbroker.broker.auth;
 
 import dev.natsbroker.broker.config.TlsOptions;
-import dev.natsbroker.broker.link.TlsInfo;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.cert.X509Certificate;
@@ -21,12 +20,8 @@ public record PinnedKeys(Set<String> digests) {
         return new PinnedKeys(tls == null ? Set.of() : tls.pinnedCerts());
     }
 
-    /** Whether a connection may stay; {@code handshake} is null if there was none, or it has not finished. */
-    public boolean allows(@Nullable TlsInfo handshake) {
-        return allowsChain(handshake == null ? List.of() : handshake.peerCertificates());
-    }
-
-    boolean allowsChain(List<X509Certificate> peer) {
+    /** Whether a peer with these certificates, its own first, may connect or stay. */
+    public boolean allows(List<X509Certificate> peer) {
         return digests.isEmpty() || (!peer.isEmpty() && digests.contains(keyDigest(peer.get(0))));
     }
 
