@@ -44,12 +44,14 @@
   <properties>
     <!-- Where the source can be had; a release names it. -->
     <release.scm>not-published</release.scm>
-    <!-- Programs written against this version keep working: the build compares with its API. -->
-    <released.version>0.1.0</released.version>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed so that two builds of the same commit give the same bytes. -->
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- Left out of `mvn verify`; the profile `full` runs them. See "Tests" in CONTRIBUTING.md. -->
+    <excludedGroups>full</excludedGroups>
+    <test.tier>quick</test.tier>
+    <forkCount>1C</forkCount>
     <!-- Seconds after which the JVM of a module's tests is ended. A long simulation lifts the limit with 0. -->
     <surefire.timeout>1500</surefire.timeout>
 
@@ -246,34 +248,50 @@
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
           <version>${japicmp-maven-plugin.version}</version>
+          <configuration>
+            <newVersion>
+              <file>
+                <path>${project.build.directory}/${project.build.finalName}.jar</path>
+              </file>
+            </newVersion>
+            <parameter>
+              <accessModifier>protected</accessModifier>
+              <ignoreMissingClasses>true</ignoreMissingClasses>
+              <onlyBinaryIncompatible>true</onlyBinaryIncompatible>
+              <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+              <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+              <skipXmlReport>true</skipXmlReport>
+              <skipHtmlReport>true</skipHtmlReport>
+            </parameter>
+          </configuration>
+          <!-- One for each release: see "Promises" in CONTRIBUTING.md. -->
           <executions>
             <execution>
-              <id>released-api</id>
+              <id>api-0.1.0</id>
               <phase>verify</phase>
               <goals>
                 <goal>cmp</goal>
               </goals>
               <configuration>
-                <!-- See "Promises" in CONTRIBUTING.md. -->
                 <oldVersion>
                   <file>
-                    <path>${project.basedir}/src/api/${project.artifactId}-${released.version}.jar</path>
+                    <path>${project.basedir}/src/api/${project.artifactId}-0.1.0.jar</path>
                   </file>
                 </oldVersion>
-                <newVersion>
+              </configuration>
+            </execution>
+            <execution>
+              <id>api-0.2.0</id>
+              <phase>verify</phase>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
                   <file>
-                    <path>${project.build.directory}/${project.build.finalName}.jar</path>
+                    <path>${project.basedir}/src/api/${project.artifactId}-0.2.0.jar</path>
                   </file>
-                </newVersion>
-                <parameter>
-                  <accessModifier>protected</accessModifier>
-                  <ignoreMissingClasses>true</ignoreMissingClasses>
-                  <onlyBinaryIncompatible>true</onlyBinaryIncompatible>
-                  <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-                  <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                  <skipXmlReport>true</skipXmlReport>
-                  <skipHtmlReport>true</skipHtmlReport>
-                </parameter>
+                </oldVersion>
               </configuration>
             </execution>
           </executions>
@@ -335,6 +353,13 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>${maven-jar-plugin.version}</version>
+          <configuration>
+            <archive>
+              <manifestEntries>
+                <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
+              </manifestEntries>
+            </archive>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -405,6 +430,9 @@
                 junit.jupiter.execution.timeout.threaddump.enabled = true
               </configurationParameters>
             </properties>
+            <systemPropertyVariables>
+              <test.tier>${test.tier}</test.tier>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -419,14 +447,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-source-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-javadoc-plugin</artifactId>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -526,7 +546,7 @@
         <executions>
           <execution>
             <id>format</id>
-            <phase>verify</phase>
+            <phase>process-sources</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -537,11 +557,53 @@
   </build>
 
   <profiles>
+    <!-- Adds the slow tests, whole sweeps, the samples, sources and Javadoc. -->
+    <profile>
+      <id>full</id>
+      <properties>
+        <excludedGroups/>
+        <test.tier>full</test.tier>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Who skips the tests wants the artifacts, and nothing else. -->
+    <profile>
+      <id>without-tests</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
     <!-- What Maven Central asks for, apart from the signatures; see "Releases" in CONTRIBUTING.md. -->
     <profile>
       <id>release</id>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>

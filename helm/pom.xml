@@ -11,6 +11,7 @@
   <description>The tests of the Helm chart in the folder nats: they render it with the real Helm.</description>
 
   <properties>
+    <module.name>dev.natsbroker.helm</module.name>
     <!-- Nobody compiles against it. -->
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>

@@ -10,6 +10,10 @@
   <name>NATS auto-configuration</name>
   <description>Spring Boot auto-configuration: connections, templates and listeners, and a broker inside an application context.</description>
 
+  <properties>
+    <module.name>dev.natsbroker.autoconfigure</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -11,6 +11,7 @@
   <description>The server process: the drop-in for the nats-server executable.</description>
 
   <properties>
+    <module.name>dev.natsbroker.app</module.name>
     <!-- The server is tested with the compilers that it runs with. -->
     <test.jit>-XX:+TieredCompilation</test.jit>
     <!-- Nobody compiles against it. -->

@@ -11,6 +11,7 @@
   <description>JMH benchmarks of the hot path, a load comparison with another NATS server, the cost of the Spring side, and clusters under faults.</description>
 
   <properties>
+    <module.name>dev.natsbroker.bench</module.name>
     <!-- Nobody compiles against it. -->
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>

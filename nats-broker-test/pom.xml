@@ -10,6 +10,10 @@
   <name>NATS broker test support</name>
   <description>A JUnit extension and Spring test support that run a broker beside the tests.</description>
 
+  <properties>
+    <module.name>dev.natsbroker.test</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.natsbroker</groupId>

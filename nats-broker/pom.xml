@@ -11,6 +11,7 @@
   <description>The embeddable broker engine, without Spring.</description>
 
   <properties>
+    <module.name>dev.natsbroker.broker</module.name>
     <!-- The server is tested with the compilers that it runs with. -->
     <test.jit>-XX:+TieredCompilation</test.jit>
   </properties>

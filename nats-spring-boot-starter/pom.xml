@@ -10,6 +10,10 @@
   <name>NATS Spring Boot starter</name>
   <description>Everything that a Spring Boot application needs to use NATS.</description>
 
+  <properties>
+    <module.name>dev.natsbroker.starter</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.springframework.boot</groupId>

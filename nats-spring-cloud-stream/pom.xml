@@ -10,6 +10,10 @@
   <name>NATS for Spring Cloud Stream</name>
   <description>The binder of Spring Cloud Stream for NATS: JetStream, or core NATS.</description>
 
+  <properties>
+    <module.name>dev.natsbroker.spring.cloud.stream</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.natsbroker</groupId>

@@ -10,6 +10,10 @@
   <name>NATS for Spring Modulith</name>
   <description>Publishes the externalized events of a Spring Modulith application to NATS streams.</description>
 
+  <properties>
+    <module.name>dev.natsbroker.spring.modulith</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.natsbroker</groupId>

@@ -10,6 +10,10 @@
   <name>NATS for Spring</name>
   <description>Templates, annotated listeners and Spring abstractions on NATS, for any NATS server.</description>
 
+  <properties>
+    <module.name>dev.natsbroker.spring</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.nats</groupId>

@@ -11,6 +11,7 @@
   <description>Publishing and processing without loss and without doubles.</description>
 
   <properties>
+    <module.name>dev.natsbroker.samples.exactlyonce</module.name>
     <spring-boot.run.skip>false</spring-boot.run.skip>
   </properties>
 

@@ -11,6 +11,7 @@
   <description>Files in an object store, as Spring resources.</description>
 
   <properties>
+    <module.name>dev.natsbroker.samples.filesharing</module.name>
     <spring-boot.run.skip>false</spring-boot.run.skip>
   </properties>
 

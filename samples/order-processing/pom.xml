@@ -11,6 +11,7 @@
   <description>A stream processed with retries and dead letters.</description>
 
   <properties>
+    <module.name>dev.natsbroker.samples.orderprocessing</module.name>
     <spring-boot.run.skip>false</spring-boot.run.skip>
   </properties>
 

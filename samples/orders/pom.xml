@@ -11,6 +11,7 @@
   <description>Publish, queue groups and wildcards.</description>
 
   <properties>
+    <module.name>dev.natsbroker.samples.orders</module.name>
     <spring-boot.run.skip>false</spring-boot.run.skip>
   </properties>
 

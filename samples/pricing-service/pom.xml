@@ -11,6 +11,7 @@
   <description>A service with discovery, and a typed client.</description>
 
   <properties>
+    <module.name>dev.natsbroker.samples.pricingservice</module.name>
     <spring-boot.run.skip>false</spring-boot.run.skip>
   </properties>
 

@@ -11,6 +11,7 @@
   <description>Sessions that expire, in a key-value bucket.</description>
 
   <properties>
+    <module.name>dev.natsbroker.samples.sessionstore</module.name>
     <spring-boot.run.skip>false</spring-boot.run.skip>
   </properties>
 
