@@ -2,6 +2,7 @@ package dev.natsbroker.broker.client;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.runtime.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -82,7 +83,7 @@ final class BrokerProcess implements AutoCloseable {
     void kill() {
         process.destroyForcibly();
         try {
-            if (!process.waitFor(30, TimeUnit.SECONDS)) {
+            if (!process.waitFor(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)) {
                 throw new IllegalStateException("The broker cannot be killed");
             }
         } catch (InterruptedException e) {

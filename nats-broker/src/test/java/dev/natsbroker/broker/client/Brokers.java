@@ -4,16 +4,15 @@ import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 
 /** Brokers on the loopback interface, and clients of theirs. */
 final class Brokers {
-    static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private Brokers() {}
 
@@ -33,7 +32,7 @@ final class Brokers {
     static Options.Builder options(NatsBroker broker) {
         return Options.builder()
                 .server(broker.clientUri().toString())
-                .connectionTimeout(PATIENCE)
+                .connectionTimeout(Await.LIMIT)
                 .errorListener(new Silence());
     }
 

@@ -7,8 +7,8 @@ import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
-import dev.natsbroker.broker.conformance.Await;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamSubscription;
 import io.nats.client.KeyValue;
@@ -19,7 +19,6 @@ import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two servers of a cluster, of which the first one has JetStream, used by clients of the second one. */
 @SuppressWarnings("try") // Connection.close() declares InterruptedException
 class ClusterJetStreamTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     @TempDir
     private Path folder;
@@ -96,10 +94,10 @@ class ClusterJetStreamTest {
                     .subscribe(
                             "order.*",
                             PullSubscribeOptions.builder().durable("PULL").build());
-            List<Message> messages = pull.fetch(3, PATIENCE);
+            List<Message> messages = pull.fetch(3, Await.LIMIT);
             assertThat(messages).extracting(Message::getSubject).containsExactly("order.1", "order.2", "order.3");
             for (Message message : messages) {
-                message.ackSync(PATIENCE);
+                message.ackSync(Await.LIMIT);
             }
             assertThat(pull.getConsumerInfo().getNumAckPending()).isZero();
 
@@ -108,7 +106,7 @@ class ClusterJetStreamTest {
                     .subscribe(
                             "order.*",
                             PushSubscribeOptions.builder().durable("PUSH").build());
-            Message pushed = push.nextMessage(PATIENCE);
+            Message pushed = push.nextMessage(Await.LIMIT);
             assertThat(pushed.getSubject()).isEqualTo("order.1");
             assertThat(pushed.metaData().streamSequence()).isEqualTo(1);
         }

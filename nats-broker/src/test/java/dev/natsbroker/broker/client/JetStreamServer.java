@@ -2,6 +2,7 @@ package dev.natsbroker.broker.client;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.conformance.ReferenceServer;
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
 import io.nats.client.Options;
 import java.io.IOException;
@@ -81,7 +82,7 @@ final class JetStreamServer implements AutoCloseable {
     Connection connect(UnaryOperator<Options.Builder> change) {
         Options.Builder options = Options.builder()
                 .server("nats://127.0.0.1:" + port())
-                .connectionTimeout(Brokers.PATIENCE)
+                .connectionTimeout(Await.LIMIT)
                 .errorListener(new Silence());
         return Brokers.connect(change.apply(options).build());
     }

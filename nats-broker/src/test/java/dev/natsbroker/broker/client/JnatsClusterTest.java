@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.cluster.route.RouteFigures;
-import dev.natsbroker.broker.conformance.Await;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.subject.Matches;
 import io.nats.client.Connection;
 import io.nats.client.Message;
@@ -19,10 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The client in a cluster of three servers, of which it is given only the first. */
-@Timeout(60)
 @SuppressWarnings("try") // Connection.close() declares InterruptedException
 class JnatsClusterTest {
     private final List<NatsBroker> servers = new ArrayList<>();
@@ -66,7 +64,7 @@ class JnatsClusterTest {
     void shouldMoveToAnotherServerWhenItsOwnEnds() throws Exception {
         try (Connection connection = connect(0)) {
             io.nats.client.Subscription subscription = connection.subscribe("news");
-            connection.flush(Brokers.PATIENCE);
+            connection.flush(Await.LIMIT);
 
             servers.get(0).stop();
 
@@ -78,7 +76,7 @@ class JnatsClusterTest {
     void shouldMoveToAnotherServerWhenItsOwnIsALameDuck() throws Exception {
         try (Connection connection = connect(0)) {
             io.nats.client.Subscription subscription = connection.subscribe("news");
-            connection.flush(Brokers.PATIENCE);
+            connection.flush(Await.LIMIT);
 
             servers.get(0).enterLameDuckMode();
 
@@ -103,7 +101,7 @@ class JnatsClusterTest {
         for (int i = 1; i < 3; i++) {
             try (Connection publisher = Brokers.connect(servers.get(i))) {
                 publisher.publish("news", "hi".getBytes(UTF_8));
-                Message message = subscription.nextMessage(Brokers.PATIENCE);
+                Message message = subscription.nextMessage(Await.LIMIT);
                 assertThat(message).as("news from server " + i).isNotNull();
             }
         }
@@ -122,7 +120,7 @@ class JnatsClusterTest {
                 members.get(i)
                         .createDispatcher(message -> share.incrementAndGet())
                         .subscribe("work", "group");
-                members.get(i).flush(Brokers.PATIENCE);
+                members.get(i).flush(Await.LIMIT);
             }
             awaitListeners("work", 3, 0, 1, 2);
 

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.BaseConsumerContext;
 import io.nats.client.Connection;
 import io.nats.client.ConsumeOptions;
@@ -26,10 +27,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Management of consumers by the official client, on one stream of nine messages. */
-@Timeout(60)
 @SuppressWarnings("try") // Connection.close() declares InterruptedException
 class JnatsConsumersTest extends JetStreamClientTests {
     @BeforeAll
@@ -55,7 +54,7 @@ class JnatsConsumersTest extends JetStreamClientTests {
                 FetchConsumeOptions.builder().maxMessages(count).noWait().build())) {
             for (Message message = fetch.nextMessage(); message != null; message = fetch.nextMessage()) {
                 sequences.add(message.metaData().streamSequence());
-                message.ackSync(Brokers.PATIENCE);
+                message.ackSync(Await.LIMIT);
             }
         }
         return sequences;
@@ -188,7 +187,7 @@ class JnatsConsumersTest extends JetStreamClientTests {
         ConsumerInfo info = jsm.createConsumer(
                 "S", ConsumerConfiguration.builder().headersOnly(true).build());
 
-        Message message = js.getConsumerContext("S", info.getName()).next(Brokers.PATIENCE);
+        Message message = js.getConsumerContext("S", info.getName()).next(Await.LIMIT);
 
         assertThat(message.getData()).isEmpty();
         assertThat(message.getHeaders().getFirst("Nats-Msg-Size")).isEqualTo("1");
@@ -228,7 +227,7 @@ class JnatsConsumersTest extends JetStreamClientTests {
                         .build());
         ConsumerContext consumer = js.getConsumerContext("S", "shortly");
 
-        Message message = consumer.next(Brokers.PATIENCE);
+        Message message = consumer.next(Await.LIMIT);
 
         assertThat(message).isNotNull();
         assertThat(message.metaData().streamSequence()).isEqualTo(1);
@@ -265,20 +264,20 @@ class JnatsConsumersTest extends JetStreamClientTests {
                         .priorityTimeout(Duration.ofMinutes(2))
                         .build());
         Subscription advisories = connection.subscribe("$JS.EVENT.ADVISORY.CONSUMER.*.S.pinning");
-        connection.flush(Brokers.PATIENCE);
+        connection.flush(Await.LIMIT);
         ConsumerContext consumer = js.getConsumerContext("S", "pinning");
 
         String pin = pinOf(consumer);
 
         assertThat(pin).isNotEmpty();
-        assertThat(advisories.nextMessage(Brokers.PATIENCE).getSubject()).contains(".PINNED.");
+        assertThat(advisories.nextMessage(Await.LIMIT).getSubject()).contains(".PINNED.");
         assertThat(jsm.getConsumerInfo("S", "pinning")
                         .getPriorityGroupStates()
                         .get(0)
                         .getPinnedClientId())
                 .isEqualTo(pin);
         assertThat(jsm.unpinConsumer("S", "pinning", "jobs")).isTrue();
-        assertThat(advisories.nextMessage(Brokers.PATIENCE).getSubject()).contains(".UNPINNED.");
+        assertThat(advisories.nextMessage(Await.LIMIT).getSubject()).contains(".UNPINNED.");
         assertThat(pinOf(js.getConsumerContext("S", "pinning"))).isNotEmpty().isNotEqualTo(pin);
         checkError(10160, () -> jsm.unpinConsumer("S", "pinning", "others"));
     }
@@ -286,14 +285,14 @@ class JnatsConsumersTest extends JetStreamClientTests {
     private static String pinOf(ConsumerContext consumer) throws Exception {
         try (IterableConsumer messages = consumer.iterate(
                 ConsumeOptions.builder().group("jobs").batchSize(1).build())) {
-            return messages.nextMessage(Brokers.PATIENCE).getHeaders().getFirst("Nats-Pin-Id");
+            return messages.nextMessage(Await.LIMIT).getHeaders().getFirst("Nats-Pin-Id");
         }
     }
 
     @Test
     void shouldGoAwayWhenNobodyUsesIt() throws Exception {
         Subscription advisories = connection.subscribe("$JS.EVENT.ADVISORY.CONSUMER.DELETED.S.fleeting");
-        connection.flush(Brokers.PATIENCE);
+        connection.flush(Await.LIMIT);
 
         jsm.createConsumer(
                 "S",
@@ -302,7 +301,7 @@ class JnatsConsumersTest extends JetStreamClientTests {
                         .inactiveThreshold(Duration.ofMillis(200))
                         .build());
 
-        assertThat(advisories.nextMessage(Brokers.PATIENCE)).isNotNull();
+        assertThat(advisories.nextMessage(Await.LIMIT)).isNotNull();
         checkError(10014, () -> jsm.getConsumerInfo("S", "fleeting"));
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.JetStreamSubscription;
 import io.nats.client.KeyValue;
 import io.nats.client.KeyValueManagement;
@@ -30,10 +31,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Key-value buckets by the official client. */
-@Timeout(60)
 @SuppressWarnings("NullAway.Init") // before each test
 class JnatsKeyValueTest extends JetStreamClientTests {
     private static final String END = "end of data";
@@ -126,7 +125,7 @@ class JnatsKeyValueTest extends JetStreamClientTests {
         assertThat(kv.keys(List.of("a.*", "b.x"))).containsExactlyInAnyOrder("a.x", "b.x");
         List<String> consumed = new ArrayList<>();
         BlockingQueue<KeyResult> results = kv.consumeKeys();
-        for (KeyResult r = results.poll(10, TimeUnit.SECONDS); !r.isDone(); r = results.poll(10, TimeUnit.SECONDS)) {
+        for (KeyResult r = results.poll(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS); !r.isDone(); r = results.poll(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)) {
             consumed.add(r.getKey());
         }
         assertThat(consumed).containsExactlyInAnyOrder("a.x", "b.x");
@@ -295,13 +294,13 @@ class JnatsKeyValueTest extends JetStreamClientTests {
                         PushSubscribeOptions.builder().stream("KV_mirror")
                                 .ordered(true)
                                 .build());
-        assertThat(copies.nextMessage(Brokers.PATIENCE)).isNotNull();
+        assertThat(copies.nextMessage(Await.LIMIT)).isNotNull();
 
         mirror.put("k", "2");
 
         assertThat(origin.get("k").getValueAsString()).isEqualTo("2");
         // The client looks for keys of the mirror under the mirror's name, so it finds none; the messages are there.
-        assertThat(copies.nextMessage(Brokers.PATIENCE).getSubject()).isEqualTo("$KV.origin.k");
+        assertThat(copies.nextMessage(Await.LIMIT).getSubject()).isEqualTo("$KV.origin.k");
     }
 
     /** Keeps what it sees as text. */
@@ -309,7 +308,7 @@ class JnatsKeyValueTest extends JetStreamClientTests {
         private final BlockingQueue<String> seen = new LinkedBlockingQueue<>();
 
         String next() throws InterruptedException {
-            String next = seen.poll(10, TimeUnit.SECONDS);
+            String next = seen.poll(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS);
             assertThat(next).isNotNull();
             return next;
         }

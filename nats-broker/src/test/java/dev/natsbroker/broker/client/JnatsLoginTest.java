@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.NatsBroker;
+import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.transport.TlsFiles;
 import io.nats.client.AuthenticationException;
 import io.nats.client.Connection;
@@ -16,9 +17,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 @SuppressWarnings("try") // Connection.close() declares InterruptedException
 class JnatsLoginTest {
     /** The client looks at the reason of a refusal only when this time is over, so it is short. */
@@ -67,9 +66,9 @@ class JnatsLoginTest {
             connection.subscribe("closed.x");
             connection.publish("closed.x", new byte[0]);
 
-            assertThat(listener.errors().poll(10, TimeUnit.SECONDS))
+            assertThat(listener.errors().poll(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS))
                     .isEqualTo("Permissions Violation for Subscription to \"closed.x\"");
-            assertThat(listener.errors().poll(10, TimeUnit.SECONDS))
+            assertThat(listener.errors().poll(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS))
                     .isEqualTo("Permissions Violation for Publish to \"closed.x\"");
             checkRoundTrip(connection, "open.x");
         }
@@ -119,7 +118,7 @@ class JnatsLoginTest {
     private static void checkRoundTrip(Connection connection, String subject) throws InterruptedException {
         Subscription subscription = connection.subscribe(subject);
         connection.publish(subject, "hi".getBytes(UTF_8));
-        assertThat(subscription.nextMessage(Brokers.PATIENCE)).isNotNull();
+        assertThat(subscription.nextMessage(Await.LIMIT)).isNotNull();
     }
 
     private static void checkRefused(Options.Builder builder) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.ObjectStore;
 import io.nats.client.ObjectStoreManagement;
 import io.nats.client.api.ObjectInfo;
@@ -28,10 +29,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Object stores by the official client. */
-@Timeout(120)
 @SuppressWarnings("NullAway.Init") // before each test
 class JnatsObjectStoreTest extends JetStreamClientTests {
     private static final String END = "end of data";
@@ -249,7 +248,7 @@ class JnatsObjectStoreTest extends JetStreamClientTests {
         private final BlockingQueue<String> seen = new LinkedBlockingQueue<>();
 
         String next() throws InterruptedException {
-            String next = seen.poll(10, TimeUnit.SECONDS);
+            String next = seen.poll(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS);
             assertThat(next).isNotNull();
             return next;
         }

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
 import io.nats.client.ConsumeOptions;
 import io.nats.client.ConsumerContext;
@@ -34,10 +35,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Every way in which the official client pulls messages and acknowledges them. */
-@Timeout(60)
 @SuppressWarnings("try") // close() declares Exception or InterruptedException
 class JnatsPullTest extends JetStreamClientTests {
     private StreamContext stream(String name, int messages) throws Exception {
@@ -73,7 +72,7 @@ class JnatsPullTest extends JetStreamClientTests {
         List<String> texts = new ArrayList<>();
         for (Message message = fetch.nextMessage(); message != null; message = fetch.nextMessage()) {
             texts.add(textOf(message));
-            message.ackSync(Brokers.PATIENCE);
+            message.ackSync(Await.LIMIT);
         }
         fetch.close();
         return texts;
@@ -116,8 +115,8 @@ class JnatsPullTest extends JetStreamClientTests {
     /** What the server counts for the first message of a consumer. */
     private record BytesOfOne(ConsumerContext consumer) {
         long count() throws Exception {
-            Message message = consumer.next(Brokers.PATIENCE);
-            message.ackSync(Brokers.PATIENCE);
+            Message message = consumer.next(Await.LIMIT);
+            message.ackSync(Await.LIMIT);
             return message.consumeByteCount();
         }
     }
@@ -126,7 +125,7 @@ class JnatsPullTest extends JetStreamClientTests {
     void shouldWaitForTheNext() throws Exception {
         ConsumerContext consumer = durable(stream("NEXT", 1));
 
-        assertThat(textOf(consumer.next(Brokers.PATIENCE))).isEqualTo("1");
+        assertThat(textOf(consumer.next(Await.LIMIT))).isEqualTo("1");
         assertThat(consumer.next(1000)).isNull();
         try (FetchConsumer waiting = consumer.fetch(
                 FetchConsumeOptions.builder().maxMessages(1).expiresIn(10_000).build())) {
@@ -144,12 +143,12 @@ class JnatsPullTest extends JetStreamClientTests {
         try (IterableConsumer messages =
                 consumer.iterate(ConsumeOptions.builder().batchSize(30).build())) {
             while (seen.size() < 1000) {
-                Message message = messages.nextMessage(Brokers.PATIENCE);
+                Message message = messages.nextMessage(Await.LIMIT);
                 seen.add(textOf(message));
                 message.ack();
             }
             publish("ITERATE", 1001, 1001);
-            assertThat(textOf(messages.nextMessage(Brokers.PATIENCE))).isEqualTo("1001");
+            assertThat(textOf(messages.nextMessage(Await.LIMIT))).isEqualTo("1001");
         }
 
         assertThat(seen).isEqualTo(numbers(1, 1000));
@@ -169,7 +168,7 @@ class JnatsPullTest extends JetStreamClientTests {
                     done.countDown();
                 })) {
             publish("CONSUME", 3001, 6000);
-            assertThat(done.await(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(done.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
             consuming.stop();
         }
 
@@ -191,7 +190,7 @@ class JnatsPullTest extends JetStreamClientTests {
                             message.ack();
                             done.countDown();
                         })) {
-            assertThat(done.await(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(done.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
             consuming.stop();
         }
     }
@@ -214,7 +213,7 @@ class JnatsPullTest extends JetStreamClientTests {
                             done.countDown();
                         }));
             }
-            assertThat(done.await(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(done.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
             for (MessageConsumer worker : workers) {
                 worker.stop();
             }
@@ -231,7 +230,7 @@ class JnatsPullTest extends JetStreamClientTests {
         List<String> seen = new ArrayList<>();
         try (IterableConsumer messages = ordered.iterate()) {
             while (seen.size() < 1000) {
-                seen.add(textOf(messages.nextMessage(Brokers.PATIENCE)));
+                seen.add(textOf(messages.nextMessage(Await.LIMIT)));
             }
         }
 
@@ -240,27 +239,27 @@ class JnatsPullTest extends JetStreamClientTests {
                 .deliverPolicy(DeliverPolicy.ByStartSequence)
                 .startSequence(900)
                 .filterSubject("ORDERED.a"));
-        assertThat(textOf(late.next(Brokers.PATIENCE))).isEqualTo("900");
+        assertThat(textOf(late.next(Await.LIMIT))).isEqualTo("900");
     }
 
     @Test
     void shouldDeliverAgainWhatWasRefused() throws Exception {
         ConsumerContext consumer = durable(stream("NAK", 1));
 
-        consumer.next(Brokers.PATIENCE).nak();
-        Message again = consumer.next(Brokers.PATIENCE);
+        consumer.next(Await.LIMIT).nak();
+        Message again = consumer.next(Await.LIMIT);
         assertThat(textOf(again)).isEqualTo("1");
         assertThat(again.metaData().deliveredCount()).isEqualTo(2);
         assertThat(again.metaData().consumerSequence()).isEqualTo(2);
         again.term();
         publish("NAK", 2, 3);
-        Message second = consumer.next(Brokers.PATIENCE);
+        Message second = consumer.next(Await.LIMIT);
         assertThat(textOf(second)).isEqualTo("2");
         second.nakWithDelay(Duration.ofMillis(300));
-        assertThat(textOf(consumer.next(Brokers.PATIENCE))).isEqualTo("3");
-        Message late = consumer.next(Brokers.PATIENCE);
+        assertThat(textOf(consumer.next(Await.LIMIT))).isEqualTo("3");
+        Message late = consumer.next(Await.LIMIT);
         assertThat(textOf(late)).isEqualTo("2");
-        late.ackSync(Brokers.PATIENCE);
+        late.ackSync(Await.LIMIT);
         ConsumerInfo info = consumer.getConsumerInfo();
         assertThat(info.getNumAckPending()).isEqualTo(1);
         assertThat(info.getRedelivered()).isZero();
@@ -273,11 +272,11 @@ class JnatsPullTest extends JetStreamClientTests {
                 .createOrUpdateConsumer(
                         explicit().ackWait(Duration.ofMillis(600)).maxDeliver(2).build());
 
-        Message first = consumer.next(Brokers.PATIENCE);
-        Message second = consumer.next(Brokers.PATIENCE);
-        second.ackSync(Brokers.PATIENCE);
+        Message first = consumer.next(Await.LIMIT);
+        Message second = consumer.next(Await.LIMIT);
+        second.ackSync(Await.LIMIT);
         first.inProgress();
-        Message again = consumer.next(Brokers.PATIENCE);
+        Message again = consumer.next(Await.LIMIT);
 
         assertThat(textOf(again)).isEqualTo("1");
         assertThat(again.metaData().deliveredCount()).isEqualTo(2);
@@ -292,11 +291,11 @@ class JnatsPullTest extends JetStreamClientTests {
         List<Message> held = new ArrayList<>();
         try (IterableConsumer messages = consumer.iterate()) {
             for (int i = 0; i < 3; i++) {
-                held.add(messages.nextMessage(Brokers.PATIENCE));
+                held.add(messages.nextMessage(Await.LIMIT));
             }
             assertThat(messages.nextMessage(200)).isNull();
             held.get(0).ack();
-            assertThat(textOf(messages.nextMessage(Brokers.PATIENCE))).isEqualTo("4");
+            assertThat(textOf(messages.nextMessage(Await.LIMIT))).isEqualTo("4");
         }
     }
 
@@ -314,7 +313,7 @@ class JnatsPullTest extends JetStreamClientTests {
             }
         }
 
-        last.ackSync(Brokers.PATIENCE);
+        last.ackSync(Await.LIMIT);
 
         assertThat(consumer.getConsumerInfo().getNumAckPending()).isZero();
         assertThat(consumer.getConsumerInfo().getAckFloor().getConsumerSequence())
@@ -327,10 +326,10 @@ class JnatsPullTest extends JetStreamClientTests {
         JetStreamSubscription subscription = js.subscribe(
                 "OLD.>", PullSubscribeOptions.builder().durable("d").build());
 
-        List<Message> first = subscription.fetch(10, Brokers.PATIENCE);
+        List<Message> first = subscription.fetch(10, Await.LIMIT);
         assertThat(first).extracting(JnatsPullTest::textOf).isEqualTo(numbers(1, 10));
         first.forEach(Message::ack);
-        Iterator<Message> second = subscription.iterate(10, Brokers.PATIENCE);
+        Iterator<Message> second = subscription.iterate(10, Await.LIMIT);
         List<String> texts = new ArrayList<>();
         while (second.hasNext()) {
             texts.add(textOf(second.next()));
@@ -340,11 +339,11 @@ class JnatsPullTest extends JetStreamClientTests {
         subscription.pullNoWait(3);
         subscription.pullExpiresIn(4, Duration.ofSeconds(5));
         for (int i = 21; i <= 30; i++) {
-            assertThat(textOf(subscription.nextMessage(Brokers.PATIENCE))).isEqualTo(Integer.toString(i));
+            assertThat(textOf(subscription.nextMessage(Await.LIMIT))).isEqualTo(Integer.toString(i));
         }
         JetStreamReader reader = subscription.reader(20, 10);
         for (int i = 31; i <= 100; i++) {
-            assertThat(textOf(reader.nextMessage(Brokers.PATIENCE))).isEqualTo(Integer.toString(i));
+            assertThat(textOf(reader.nextMessage(Await.LIMIT))).isEqualTo(Integer.toString(i));
         }
         reader.stop();
         subscription.unsubscribe();
@@ -374,7 +373,7 @@ class JnatsPullTest extends JetStreamClientTests {
                 .group("jobs")
                 .minPending(3)
                 .build());
-        assertThat(textOf(subscription.nextMessage(Brokers.PATIENCE))).isEqualTo("1");
+        assertThat(textOf(subscription.nextMessage(Await.LIMIT))).isEqualTo("1");
     }
 
     @Test
@@ -394,8 +393,8 @@ class JnatsPullTest extends JetStreamClientTests {
         high.pull(prioritized(1));
         publish("PRIO", 2, 3);
 
-        assertThat(textOf(high.nextMessage(Brokers.PATIENCE))).isEqualTo("2");
-        assertThat(textOf(low.nextMessage(Brokers.PATIENCE))).isEqualTo("3");
+        assertThat(textOf(high.nextMessage(Await.LIMIT))).isEqualTo("2");
+        assertThat(textOf(low.nextMessage(Await.LIMIT))).isEqualTo("3");
     }
 
     private static PullRequestOptions prioritized(int priority) {

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.natsbroker.broker.conformance.Await;
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import io.nats.client.JetStreamApiException;
@@ -23,10 +23,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What the official client is pushed. */
-@Timeout(60)
 @SuppressWarnings("try") // Connection.close() declares InterruptedException
 class JnatsPushTest extends JetStreamClientTests {
     private void stream(String name, int messages) throws Exception {
@@ -43,7 +41,7 @@ class JnatsPushTest extends JetStreamClientTests {
 
     private static void check(JetStreamSubscription subscription, int from, int to) throws InterruptedException {
         for (int i = from; i <= to; i++) {
-            Message message = subscription.nextMessage(Brokers.PATIENCE);
+            Message message = subscription.nextMessage(Await.LIMIT);
             assertThat(message).as("message %s", i).isNotNull();
             assertThat(new String(message.getData(), UTF_8)).isEqualTo(Integer.toString(i));
             message.ack();
@@ -68,7 +66,7 @@ class JnatsPushTest extends JetStreamClientTests {
         try (Connection first = server.connect()) {
             JetStreamSubscription subscription = first.jetStream().subscribe("DURABLE.>", options);
             check(subscription, 1, 100);
-            first.flush(Brokers.PATIENCE);
+            first.flush(Await.LIMIT);
             assertThat(jsm.getConsumerInfo("DURABLE", "d").isPushBound()).isTrue();
             assertThatThrownBy(() -> js.subscribe("DURABLE.>", options)).isInstanceOf(Exception.class);
         }
@@ -116,7 +114,7 @@ class JnatsPushTest extends JetStreamClientTests {
 
         publish("QUEUE", 1, count);
 
-        assertThat(done.await(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(done.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
         assertThat(seen).hasSize(count).doesNotHaveDuplicates();
         assertThat(received).extracting(AtomicInteger::get).allMatch(n -> n > count / 10);
         assertThat(jsm.getConsumerInfo("QUEUE", "shared")
@@ -156,11 +154,11 @@ class JnatsPushTest extends JetStreamClientTests {
                                     .flowControl(Duration.ofSeconds(1))
                                     .buildPushSubscribeOptions());
             for (int i = 1; i <= count; i++) {
-                Message message = subscription.nextMessage(Brokers.PATIENCE);
+                Message message = subscription.nextMessage(Await.LIMIT);
                 assertThat(message).as("message %s", i).isNotNull();
                 assertThat(message.metaData().streamSequence()).isEqualTo(i);
             }
-            assertThat(controlled.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(controlled.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
         }
     }
 
@@ -181,12 +179,12 @@ class JnatsPushTest extends JetStreamClientTests {
                                     .idleHeartbeat(Duration.ofMillis(200))
                                     .ackPolicy(AckPolicy.None)
                                     .buildPushSubscribeOptions());
-            assertThat(subscription.nextMessage(Brokers.PATIENCE)).isNotNull();
+            assertThat(subscription.nextMessage(Await.LIMIT)).isNotNull();
 
             assertThat(subscription.nextMessage(1000)).isNull();
             assertThat(alarms.getCount()).isEqualTo(1);
             jsm.deleteConsumer("BEAT", subscription.getConsumerName());
-            assertThat(alarms.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(alarms.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
         }
     }
 
@@ -224,7 +222,7 @@ class JnatsPushTest extends JetStreamClientTests {
         JetStreamSubscription subscription = js.subscribe(
                 "RATE.>", ConsumerConfiguration.builder().rateLimit(80_000).buildPushSubscribeOptions());
         for (int i = 0; i < 10; i++) {
-            assertThat(subscription.nextMessage(Brokers.PATIENCE)).isNotNull();
+            assertThat(subscription.nextMessage(Await.LIMIT)).isNotNull();
         }
 
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(300));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.NatsBroker;
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener.Events;
 import io.nats.client.Message;
@@ -14,10 +15,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The client when its broker goes, and comes back on the same port at once. */
-@Timeout(60)
 @SuppressWarnings("try") // Connection.close() declares InterruptedException
 class JnatsReconnectTest {
     private final BlockingQueue<Events> events = new LinkedBlockingQueue<>();
@@ -37,16 +36,16 @@ class JnatsReconnectTest {
         int port = first.port();
         try (Connection connection = Brokers.connect(reconnecting(first))) {
             Subscription subscription = connection.subscribe("foo");
-            connection.flush(Brokers.PATIENCE);
+            connection.flush(Await.LIMIT);
             first.stop();
             awaitEvent(Events.DISCONNECTED);
 
             try (NatsBroker second = Brokers.startOn(port)) {
                 awaitEvent(Events.RESUBSCRIBED);
-                connection.flush(Brokers.PATIENCE);
+                connection.flush(Await.LIMIT);
                 connection.publish("foo", "again".getBytes(UTF_8));
 
-                Message message = subscription.nextMessage(Brokers.PATIENCE);
+                Message message = subscription.nextMessage(Await.LIMIT);
                 assertThat(message).isNotNull();
                 assertThat(message.getData()).isEqualTo("again".getBytes(UTF_8));
                 assertThat(connection.getServerInfo().getServerId()).isEqualTo(second.serverId());
@@ -58,7 +57,7 @@ class JnatsReconnectTest {
     void shouldBeToldOfLameDuckMode() throws Exception {
         try (NatsBroker broker = Brokers.start();
                 Connection connection = Brokers.connect(reconnecting(broker))) {
-            connection.flush(Brokers.PATIENCE);
+            connection.flush(Await.LIMIT);
 
             broker.enterLameDuckMode();
 
@@ -67,9 +66,9 @@ class JnatsReconnectTest {
     }
 
     private void awaitEvent(Events wanted) throws InterruptedException {
-        Events event = events.poll(10, TimeUnit.SECONDS);
+        Events event = events.poll(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS);
         while (event != null && event != wanted) {
-            event = events.poll(10, TimeUnit.SECONDS);
+            event = events.poll(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS);
         }
         assertThat(event).isEqualTo(wanted);
     }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
 import io.nats.client.ConsumerContext;
 import io.nats.client.JetStream;
@@ -30,10 +31,8 @@ import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What the official client finds after a restart, in another account and in a domain. */
-@Timeout(60)
 @SuppressWarnings("try") // Connection.close() declares InterruptedException
 class JnatsRestartTest {
     private static StreamConfiguration stream(String name) {
@@ -118,12 +117,12 @@ class JnatsRestartTest {
                 "S", ConsumerConfiguration.builder().durable("paused").build());
         jsm.pauseConsumer("S", "paused", ZonedDateTime.now().plusHours(1));
         ConsumerContext consumer = js.getConsumerContext("S", "d");
-        consumer.next(Brokers.PATIENCE).ackSync(Brokers.PATIENCE);
-        Message second = consumer.next(Brokers.PATIENCE);
-        consumer.next(Brokers.PATIENCE).term();
-        consumer.next(Brokers.PATIENCE).ackSync(Brokers.PATIENCE);
+        consumer.next(Await.LIMIT).ackSync(Await.LIMIT);
+        Message second = consumer.next(Await.LIMIT);
+        consumer.next(Await.LIMIT).term();
+        consumer.next(Await.LIMIT).ackSync(Await.LIMIT);
         second.nak();
-        assertThat(consumer.next(Brokers.PATIENCE)).isNotNull();
+        assertThat(consumer.next(Await.LIMIT)).isNotNull();
     }
 
     private static void checkStream(Connection connection, StreamInfo before) throws Exception {
@@ -231,9 +230,9 @@ class JnatsRestartTest {
                     .createConsumer(
                             "S", ConsumerConfiguration.builder().durable("d").build());
             Message message =
-                    connection.jetStream(hub).getConsumerContext("S", "d").next(Brokers.PATIENCE);
+                    connection.jetStream(hub).getConsumerContext("S", "d").next(Await.LIMIT);
             assertThat(message.metaData().getStream()).isEqualTo("S");
-            message.ackSync(Brokers.PATIENCE);
+            message.ackSync(Await.LIMIT);
             checkStoresOf(connection, "hub");
             JetStreamOptions away = JetStreamOptions.builder().domain("away").build();
             assertThatThrownBy(() -> connection.jetStreamManagement(away).getStreamNames())

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.JetStream;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.JetStreamSubscription;
@@ -23,10 +24,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What the official client can publish to a stream. */
-@Timeout(60)
 class JnatsStreamPublishTest extends JetStreamClientTests {
     private static final byte[] DATA = "data".getBytes(UTF_8);
 
@@ -65,7 +64,7 @@ class JnatsStreamPublishTest extends JetStreamClientTests {
         }
 
         for (int i = 0; i < count; i++) {
-            assertThat(acks.get(i).get(10, TimeUnit.SECONDS).getSeqno()).isEqualTo(i + 1);
+            assertThat(acks.get(i).get(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS).getSeqno()).isEqualTo(i + 1);
         }
         assertThat(jsm.getStreamInfo("ASYNC").getStreamState().getMsgCount()).isEqualTo(count);
     }
@@ -156,10 +155,10 @@ class JnatsStreamPublishTest extends JetStreamClientTests {
         js.publish("TTL.a", DATA, options().messageTtlSeconds(1).build());
         js.publish("TTL.b", DATA, options().messageTtlNever().build());
 
-        assertThat(all.nextMessage(Brokers.PATIENCE).getHeaders().getFirst("Nats-TTL"))
+        assertThat(all.nextMessage(Await.LIMIT).getHeaders().getFirst("Nats-TTL"))
                 .isEqualTo("1s");
-        assertThat(all.nextMessage(Brokers.PATIENCE).getSubject()).isEqualTo("TTL.b");
-        Message marker = all.nextMessage(Brokers.PATIENCE);
+        assertThat(all.nextMessage(Await.LIMIT).getSubject()).isEqualTo("TTL.b");
+        Message marker = all.nextMessage(Await.LIMIT);
         assertThat(marker.getSubject()).isEqualTo("TTL.a");
         assertThat(marker.getHeaders().getFirst("Nats-Marker-Reason")).isEqualTo("MaxAge");
         assertThat(marker.getHeaders().getFirst("Nats-TTL")).isEqualTo("1s");
@@ -208,7 +207,7 @@ class JnatsStreamPublishTest extends JetStreamClientTests {
     }
 
     private byte[] request(String subject, Headers headers) throws Exception {
-        Message answer = connection.request(subject, headers, DATA, Brokers.PATIENCE);
+        Message answer = connection.request(subject, headers, DATA, Await.LIMIT);
         assertThat(answer).isNotNull();
         return answer.getData();
     }
@@ -241,7 +240,7 @@ class JnatsStreamPublishTest extends JetStreamClientTests {
                 new Headers().add("Nats-Schedule", "@at " + at).add("Nats-Schedule-Target", "PLAN.orders"),
                 DATA);
 
-        Message order = orders.nextMessage(Brokers.PATIENCE);
+        Message order = orders.nextMessage(Await.LIMIT);
         assertThat(order).isNotNull();
         assertThat(order.getData()).isEqualTo(DATA);
         assertThat(order.getHeaders().getFirst("Nats-Scheduler")).isEqualTo("PLAN.schedules.one");
@@ -259,6 +258,6 @@ class JnatsStreamPublishTest extends JetStreamClientTests {
 
         assertThat(quiet.publish("QUIET.a", DATA)).isNull();
 
-        assertThat(all.nextMessage(Brokers.PATIENCE).getData()).isEqualTo(DATA);
+        assertThat(all.nextMessage(Await.LIMIT).getData()).isEqualTo(DATA);
     }
 }

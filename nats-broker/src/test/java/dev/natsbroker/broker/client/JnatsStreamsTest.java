@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamSubscription;
 import io.nats.client.Message;
@@ -31,10 +32,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Management of streams and their messages by the official client. */
-@Timeout(60)
 class JnatsStreamsTest extends JetStreamClientTests {
     private static final byte[] EMPTY = {};
 
@@ -271,12 +270,12 @@ class JnatsStreamsTest extends JetStreamClientTests {
                         .build())
                 .build());
         Subscription copies = connection.subscribe("copy.>");
-        connection.flush(Brokers.PATIENCE);
+        connection.flush(Await.LIMIT);
 
         publish("REPUB.a", 2);
 
-        Message first = copies.nextMessage(Brokers.PATIENCE);
-        Message second = copies.nextMessage(Brokers.PATIENCE);
+        Message first = copies.nextMessage(Await.LIMIT);
+        Message second = copies.nextMessage(Await.LIMIT);
         assertThat(first.getSubject()).isEqualTo("copy.a");
         assertThat(first.getHeaders().getFirst("Nats-Stream")).isEqualTo("REPUB");
         assertThat(first.getHeaders().getFirst("Nats-Subject")).isEqualTo("REPUB.a");
@@ -349,7 +348,7 @@ class JnatsStreamsTest extends JetStreamClientTests {
                 ">",
                 PushSubscribeOptions.builder().stream("MIRROR").ordered(true).build());
         for (int i = 1; i <= 5; i++) {
-            Message message = mirrored.nextMessage(Brokers.PATIENCE);
+            Message message = mirrored.nextMessage(Await.LIMIT);
             assertThat(message.metaData().streamSequence()).isEqualTo(i);
         }
         publish("own", 1);
@@ -358,11 +357,11 @@ class JnatsStreamsTest extends JetStreamClientTests {
                 "ORIGIN.b",
                 PushSubscribeOptions.builder().stream("SOURCED").ordered(true).build());
         for (int i = 1; i <= 3; i++) {
-            Message message = sourced.nextMessage(Brokers.PATIENCE);
+            Message message = sourced.nextMessage(Await.LIMIT);
             assertThat(message.getSubject()).isEqualTo("ORIGIN.b");
             assertThat(message.getHeaders().getFirst("Nats-Stream-Source")).startsWith("ORIGIN ");
         }
-        assertThat(mirrored.nextMessage(Brokers.PATIENCE).metaData().streamSequence())
+        assertThat(mirrored.nextMessage(Await.LIMIT).metaData().streamSequence())
                 .isEqualTo(6);
         StreamInfo info = jsm.getStreamInfo("MIRROR");
         assertThat(info.getMirrorInfo().getName()).isEqualTo("ORIGIN");
@@ -378,9 +377,9 @@ class JnatsStreamsTest extends JetStreamClientTests {
         JetStreamSubscription worker = js.subscribe(
                 "WORK.>", PullSubscribeOptions.builder().durable("worker").build());
 
-        List<Message> messages = worker.fetch(3, Brokers.PATIENCE);
+        List<Message> messages = worker.fetch(3, Await.LIMIT);
         for (Message message : messages) {
-            message.ackSync(Brokers.PATIENCE);
+            message.ackSync(Await.LIMIT);
         }
 
         assertThat(messages).hasSize(3);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.NatsBroker;
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
 import io.nats.client.JetStreamStatusException;
@@ -25,9 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 @SuppressWarnings("try") // Connection.close() declares InterruptedException
 class JnatsTest {
     @AutoClose
@@ -38,11 +37,11 @@ class JnatsTest {
         try (Connection publisher = Brokers.connect(broker);
                 Connection subscriber = Brokers.connect(broker)) {
             Subscription subscription = subscriber.subscribe("orders.new");
-            subscriber.flush(Brokers.PATIENCE);
+            subscriber.flush(Await.LIMIT);
 
             publisher.publish("orders.new", "hello".getBytes(UTF_8));
 
-            assertThat(textOf(subscription.nextMessage(Brokers.PATIENCE))).isEqualTo("hello");
+            assertThat(textOf(subscription.nextMessage(Await.LIMIT))).isEqualTo("hello");
         }
     }
 
@@ -53,14 +52,14 @@ class JnatsTest {
                 Connection subscriber = Brokers.connect(broker)) {
             Subscription subscription = subscriber.subscribe("many");
             subscription.setPendingLimits(-1, -1);
-            subscriber.flush(Brokers.PATIENCE);
+            subscriber.flush(Await.LIMIT);
 
             for (int i = 0; i < count; i++) {
                 publisher.publish("many", Integer.toString(i).getBytes(UTF_8));
             }
 
             for (int i = 0; i < count; i++) {
-                assertThat(textOf(subscription.nextMessage(Brokers.PATIENCE))).isEqualTo(Integer.toString(i));
+                assertThat(textOf(subscription.nextMessage(Await.LIMIT))).isEqualTo(Integer.toString(i));
             }
         }
     }
@@ -70,16 +69,16 @@ class JnatsTest {
         try (Connection connection = Brokers.connect(broker)) {
             Subscription one = connection.subscribe("a.*.c");
             Subscription all = connection.subscribe("a.>");
-            connection.flush(Brokers.PATIENCE);
+            connection.flush(Await.LIMIT);
 
             connection.publish("a.b.c", new byte[0]);
             connection.publish("a.b.d", new byte[0]);
 
-            assertThat(Objects.requireNonNull(one.nextMessage(Brokers.PATIENCE)).getSubject())
+            assertThat(Objects.requireNonNull(one.nextMessage(Await.LIMIT)).getSubject())
                     .isEqualTo("a.b.c");
-            assertThat(Objects.requireNonNull(all.nextMessage(Brokers.PATIENCE)).getSubject())
+            assertThat(Objects.requireNonNull(all.nextMessage(Await.LIMIT)).getSubject())
                     .isEqualTo("a.b.c");
-            assertThat(Objects.requireNonNull(all.nextMessage(Brokers.PATIENCE)).getSubject())
+            assertThat(Objects.requireNonNull(all.nextMessage(Await.LIMIT)).getSubject())
                     .isEqualTo("a.b.d");
         }
     }
@@ -101,15 +100,15 @@ class JnatsTest {
                     done.countDown();
                 });
                 dispatcher.subscribe("work", "workers");
-                member.flush(Brokers.PATIENCE);
+                member.flush(Await.LIMIT);
             }
 
             for (int i = 0; i < count; i++) {
                 publisher.publish("work", Integer.toString(i).getBytes(UTF_8));
             }
 
-            assertThat(done.await(10, TimeUnit.SECONDS)).isTrue();
-            publisher.flush(Brokers.PATIENCE);
+            assertThat(done.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+            publisher.flush(Await.LIMIT);
             assertThat(payloads).hasSize(count);
             assertThat(received).extracting(AtomicInteger::get).allMatch(n -> n > 700);
             assertThat(received[0].get() + received[1].get() + received[2].get())
@@ -128,10 +127,10 @@ class JnatsTest {
             Dispatcher dispatcher = responder.createDispatcher(
                     message -> responder.publish(message.getReplyTo(), ("re: " + textOf(message)).getBytes(UTF_8)));
             dispatcher.subscribe("svc");
-            responder.flush(Brokers.PATIENCE);
+            responder.flush(Await.LIMIT);
 
             for (int i = 0; i < 100; i++) {
-                Message answer = requester.request("svc", ("q" + i).getBytes(UTF_8), Brokers.PATIENCE);
+                Message answer = requester.request("svc", ("q" + i).getBytes(UTF_8), Await.LIMIT);
                 assertThat(textOf(answer)).isEqualTo("re: q" + i);
             }
         }
@@ -145,9 +144,9 @@ class JnatsTest {
             Dispatcher dispatcher =
                     responder.createDispatcher(message -> responder.publish(message.getReplyTo(), message.getData()));
             dispatcher.subscribe("svc.old");
-            responder.flush(Brokers.PATIENCE);
+            responder.flush(Await.LIMIT);
 
-            Message answer = requester.request("svc.old", "x".getBytes(UTF_8), Brokers.PATIENCE);
+            Message answer = requester.request("svc.old", "x".getBytes(UTF_8), Await.LIMIT);
 
             assertThat(textOf(answer)).isEqualTo("x");
         }
@@ -165,7 +164,7 @@ class JnatsTest {
                     .data("hi", UTF_8)
                     .build());
 
-            Message message = Objects.requireNonNull(subscription.nextMessage(Brokers.PATIENCE));
+            Message message = Objects.requireNonNull(subscription.nextMessage(Await.LIMIT));
             assertThat(message.getHeaders().get("A")).containsExactly("1", "2");
             assertThat(message.getHeaders().get("B")).containsExactly("x: y");
             assertThat(textOf(message)).isEqualTo("hi");
@@ -176,13 +175,13 @@ class JnatsTest {
     void shouldSeeThatNobodyResponds() throws Exception {
         try (Connection connection = Brokers.connect(broker)) {
             assertThatThrownBy(
-                            () -> connection.request("nobody.here", new byte[0]).get(10, TimeUnit.SECONDS))
+                            () -> connection.request("nobody.here", new byte[0]).get(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS))
                     .isInstanceOf(CancellationException.class);
         }
         Options reporting = Brokers.options(broker).reportNoResponders().build();
         try (Connection connection = Brokers.connect(reporting)) {
             assertThatThrownBy(
-                            () -> connection.request("nobody.here", new byte[0]).get(10, TimeUnit.SECONDS))
+                            () -> connection.request("nobody.here", new byte[0]).get(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS))
                     .isInstanceOf(ExecutionException.class)
                     .cause()
                     .isInstanceOf(JetStreamStatusException.class)
@@ -197,11 +196,11 @@ class JnatsTest {
                 Connection other = Brokers.connect(broker)) {
             Subscription subscription = connection.subscribe("echo");
             connection.publish("echo", "mine".getBytes(UTF_8));
-            connection.flush(Brokers.PATIENCE);
+            connection.flush(Await.LIMIT);
 
             other.publish("echo", "theirs".getBytes(UTF_8));
 
-            assertThat(textOf(subscription.nextMessage(Brokers.PATIENCE))).isEqualTo("theirs");
+            assertThat(textOf(subscription.nextMessage(Await.LIMIT))).isEqualTo("theirs");
         }
     }
 
@@ -217,9 +216,9 @@ class JnatsTest {
             }
             connection.publish("marker", new byte[0]);
 
-            assertThat(marker.nextMessage(Brokers.PATIENCE)).isNotNull();
+            assertThat(marker.nextMessage(Await.LIMIT)).isNotNull();
             for (int i = 0; i < 3; i++) {
-                assertThat(Objects.requireNonNull(subscription.nextMessage(Brokers.PATIENCE))
+                assertThat(Objects.requireNonNull(subscription.nextMessage(Await.LIMIT))
                                 .getData())
                         .containsExactly(i);
             }
@@ -234,13 +233,13 @@ class JnatsTest {
         try (Connection publisher = Brokers.connect(broker)) {
             Connection drained = Brokers.connect(broker);
             drained.createDispatcher(message -> received.incrementAndGet()).subscribe("drain");
-            drained.flush(Brokers.PATIENCE);
+            drained.flush(Await.LIMIT);
             for (int i = 0; i < count; i++) {
                 publisher.publish("drain", new byte[0]);
             }
-            publisher.flush(Brokers.PATIENCE);
+            publisher.flush(Await.LIMIT);
 
-            assertThat(drained.drain(Brokers.PATIENCE).get(10, TimeUnit.SECONDS))
+            assertThat(drained.drain(Await.LIMIT).get(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS))
                     .isTrue();
 
             assertThat(received).hasValue(count);
@@ -255,7 +254,7 @@ class JnatsTest {
             Subscription subscription = connection.subscribe("large");
             byte[] largest = new byte[1 << 20];
             connection.publish("large", largest);
-            assertThat(Objects.requireNonNull(subscription.nextMessage(Brokers.PATIENCE))
+            assertThat(Objects.requireNonNull(subscription.nextMessage(Await.LIMIT))
                             .getData())
                     .hasSize(largest.length);
 
@@ -283,12 +282,12 @@ class JnatsTest {
                 Connection connection = Brokers.connect(broker);
                 connections.add(connection);
                 connection.createDispatcher(message -> received.countDown()).subscribe("all");
-                connection.flush(Brokers.PATIENCE);
+                connection.flush(Await.LIMIT);
             }
 
             publisher.publish("all", new byte[0]);
 
-            assertThat(received.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(received.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
         } finally {
             for (Connection connection : connections) {
                 connection.close();

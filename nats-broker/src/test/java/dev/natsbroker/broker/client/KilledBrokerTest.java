@@ -2,7 +2,8 @@ package dev.natsbroker.broker.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.natsbroker.broker.runtime.Seeds;
+import dev.natsbroker.broker.runtime.Await;
+import dev.natsbroker.broker.runtime.Sweep;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamSubscription;
@@ -28,21 +29,19 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The real server as a process, killed again and again while clients publish and acknowledge: whatever was answered is there afterwards.
- * More rounds: {@code -Dnatsbroker.jetstream.kills=N}.
  */
 @SuppressWarnings("try") // Connection.close() declares InterruptedException
 class KilledBrokerTest {
     private static final int STREAMS = 3;
     private static final int IN_FLIGHT = 64;
     /** So short that what was delivered before a kill comes again while the next load runs. */
+    private static final int ROUNDS = 2;
     private static final Duration ACK_WAIT = Duration.ofMillis(300);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     @TempDir
     Path store;
@@ -67,15 +66,13 @@ class KilledBrokerTest {
 
     private final List<Told> told = new ArrayList<>();
 
-    @Test
-    void shouldKeepWhatWasAnsweredBeforeItWasKilled() throws Exception {
-        int rounds = Integer.getInteger("natsbroker.jetstream.kills", 2);
-        long seed = Long.getLong("natsbroker.jetstream.seed", Seeds.chosen());
+    @Sweep(1)
+    void shouldKeepWhatWasAnsweredBeforeItWasKilled(long seed) throws Exception {
         Random random = new Random(seed);
         for (int i = 0; i < STREAMS; i++) {
             told.add(new Told());
         }
-        for (int round = 0; round < rounds; round++) {
+        for (int round = 0; round < ROUNDS; round++) {
             try (BrokerProcess broker = BrokerProcess.start(store)) {
                 compare(broker, "seed " + seed + ", round " + round, round == 0);
                 load(broker, 100 + random.nextInt(700), round);
@@ -91,7 +88,7 @@ class KilledBrokerTest {
         return Nats.connect(Options.builder()
                 .server(broker.uri())
                 .noReconnect()
-                .connectionTimeout(PATIENCE)
+                .connectionTimeout(Await.LIMIT)
                 .errorListener(new Silence())
                 .build());
     }
@@ -106,13 +103,13 @@ class KilledBrokerTest {
             clients.add(new Thread(() -> consume(broker, number)));
         }
         clients.forEach(Thread::start);
-        assertThat(enough.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(enough.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
         for (Told each : told) {
-            assertThat(each.begun.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(each.begun.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
         }
         broker.kill();
         for (Thread client : clients) {
-            client.join(PATIENCE.toMillis());
+            client.join(Await.LIMIT_MILLIS);
             assertThat(client.isAlive()).isFalse();
         }
     }
@@ -244,7 +241,7 @@ class KilledBrokerTest {
                                         .build())
                                 .build());
         while (found.size() < count) {
-            List<Message> messages = all.fetch((int) Math.min(500, count - found.size()), PATIENCE);
+            List<Message> messages = all.fetch((int) Math.min(500, count - found.size()), Await.LIMIT);
             assertThat(messages).isNotEmpty();
             messages.forEach(message -> found.put(
                     message.metaData().streamSequence(), new String(message.getData(), StandardCharsets.UTF_8)));

@@ -7,7 +7,7 @@ import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
-import dev.natsbroker.broker.conformance.Await;
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.KeyValue;

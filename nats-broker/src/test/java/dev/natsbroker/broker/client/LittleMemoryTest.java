@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.natsbroker.broker.conformance.RawClient;
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
 import io.nats.client.JetStream;
 import io.nats.client.JetStreamApiException;
@@ -17,25 +18,21 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A broker whose JVM has little memory refuses and cuts off before it ends, and goes on. */
-@Timeout(120)
 @SuppressWarnings("try") // closing a connection may be interrupted
 class LittleMemoryTest {
     private static final String LITTLE = "-Xmx96m";
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final JetStreamOptions PATIENT =
-            JetStreamOptions.builder().requestTimeout(PATIENCE).build();
+            JetStreamOptions.builder().requestTimeout(Await.LIMIT).build();
 
     @TempDir
     private Path store;
@@ -88,12 +85,12 @@ class LittleMemoryTest {
             for (int i = 0; i < 1_500; i++) {
                 publisher.publish("feed", new byte[60_000]);
                 if (i % 10 == 0) {
-                    publisher.flush(PATIENCE);
+                    publisher.flush(Await.LIMIT);
                 }
             }
 
             // then
-            publisher.flush(PATIENCE);
+            publisher.flush(Await.LIMIT);
             assertThat(publisher.getStatistics().getReconnects()).isZero();
         } finally {
             for (Socket socket : deaf) {

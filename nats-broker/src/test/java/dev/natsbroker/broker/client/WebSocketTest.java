@@ -8,6 +8,7 @@ import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
+import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.transport.TlsFiles;
 import io.nats.client.Connection;
 import io.nats.client.Message;
@@ -27,10 +28,8 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Clients that others have written, by WebSocket. */
-@Timeout(60)
 @SuppressWarnings("try") // Connection.close() declares InterruptedException
 class WebSocketTest {
     private static final String PLAIN = "websocket { listen: \"127.0.0.1:-1\", no_tls: true }";
@@ -47,7 +46,7 @@ class WebSocketTest {
     private static Connection connect(NatsBroker broker, @Nullable SSLContext tls) {
         Options.Builder options = Options.builder()
                 .server(uri(broker).toString().replace("127.0.0.1", "localhost"))
-                .connectionTimeout(Brokers.PATIENCE)
+                .connectionTimeout(Await.LIMIT)
                 .errorListener(new Silence());
         return Brokers.connect((tls == null ? options : options.sslContext(tls)).build());
     }
@@ -76,7 +75,7 @@ class WebSocketTest {
                 Connection other = Brokers.connect(broker)) {
             Subscription many = client.subscribe("many");
             many.setPendingLimits(-1, -1);
-            client.flush(Brokers.PATIENCE);
+            client.flush(Await.LIMIT);
 
             for (int i = 0; i < count; i++) {
                 other.publish("many", Integer.toString(i).getBytes(UTF_8));
@@ -84,9 +83,9 @@ class WebSocketTest {
             client.publish("many", large);
 
             for (int i = 0; i < count; i++) {
-                assertThat(textOf(many.nextMessage(Brokers.PATIENCE))).isEqualTo(Integer.toString(i));
+                assertThat(textOf(many.nextMessage(Await.LIMIT))).isEqualTo(Integer.toString(i));
             }
-            assertThat(Objects.requireNonNull(many.nextMessage(Brokers.PATIENCE))
+            assertThat(Objects.requireNonNull(many.nextMessage(Await.LIMIT))
                             .getData())
                     .isEqualTo(large);
         }
@@ -118,9 +117,9 @@ class WebSocketTest {
                     users.replace("user: a, password: a", "user: b, password: b")
                             + tls("").replace("server-rsa", "server-ec")));
 
-            assertThat(gone.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(gone.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
             try (Connection other = connectAs(broker, "b")) {
-                other.flush(Brokers.PATIENCE);
+                other.flush(Await.LIMIT);
             }
             assertThat(broker.options().webSocket().tls()).isNotNull();
             assertThatThrownBy(() -> broker.reload(
@@ -151,13 +150,13 @@ class WebSocketTest {
             WebSocket socket = HttpClient.newHttpClient()
                     .newWebSocketBuilder()
                     .buildAsync(uri(broker), frames)
-                    .get(10, TimeUnit.SECONDS);
+                    .get(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS);
             assertThat(frames.next()).startsWith("INFO {");
 
             socket.sendBinary(ByteBuffer.wrap("CONNECT {\"verbose\":false}\r\nSUB a 1\r\nPUB a".getBytes(UTF_8)), false)
-                    .get(10, TimeUnit.SECONDS);
+                    .get(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS);
             socket.sendBinary(ByteBuffer.wrap(" 2\r\nhi\r\n".getBytes(UTF_8)), true)
-                    .get(10, TimeUnit.SECONDS);
+                    .get(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS);
             assertThat(frames.next()).isEqualTo("MSG a 1 2\r\nhi\r\n");
 
             broker.stop();
@@ -188,7 +187,7 @@ class WebSocketTest {
         }
 
         String next() throws InterruptedException {
-            return Objects.requireNonNull(received.poll(10, TimeUnit.SECONDS), "a frame in time");
+            return Objects.requireNonNull(received.poll(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS), "a frame in time");
         }
     }
 }

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.account.Account;
-import dev.natsbroker.broker.conformance.Await;
 import dev.natsbroker.broker.conformance.RawClient;
+import dev.natsbroker.broker.runtime.Await;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.ClusterOptions;
 import dev.natsbroker.broker.config.ServerLogin;
-import dev.natsbroker.broker.conformance.Await;
+import dev.natsbroker.broker.runtime.Await;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AutoClose;

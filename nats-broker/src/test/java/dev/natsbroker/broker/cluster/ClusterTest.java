@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.cluster.route.RouteFigures;
-import dev.natsbroker.broker.conformance.Await;
 import dev.natsbroker.broker.conformance.RawClient;
+import dev.natsbroker.broker.runtime.Await;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.cluster;
 
-import dev.natsbroker.broker.conformance.Await;
 import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.ManualClock;
 import dev.natsbroker.broker.transport.EventLoops;
 import java.io.IOException;

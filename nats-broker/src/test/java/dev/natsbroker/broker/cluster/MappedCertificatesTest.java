@@ -5,7 +5,7 @@ import static dev.natsbroker.broker.cluster.LinkedServers.linksOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.NatsBroker;
-import dev.natsbroker.broker.conformance.Await;
+import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.transport.TlsFiles;
 import java.util.Objects;
 import org.junit.jupiter.api.AutoClose;

@@ -2,28 +2,18 @@ package dev.natsbroker.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import dev.natsbroker.broker.runtime.Sweep;
 import dev.natsbroker.broker.transport.simulation.Scheduler;
 import dev.natsbroker.broker.transport.simulation.Wires;
 import java.util.random.RandomGenerator;
-import java.util.stream.LongStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A cluster forms under one fault after another. Without clients a seed is cheap, and far more faults hit handshakes and gossip than in
  * {@link RandomNetworkTest}, whose properties hold here too.
  */
 class RandomMeshTest {
-    private static final long FIRST = Long.getLong("simulation.first", 1);
-    private static final int SEEDS = Integer.getInteger("simulation.seeds", 50);
 
-    static LongStream seeds() {
-        System.out.println("RandomMeshTest simulation.first=" + FIRST + " simulation.seeds=" + SEEDS);
-        return LongStream.range(FIRST, FIRST + SEEDS);
-    }
-
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @Sweep(50)
     void shouldConnectEachServerToEachOther(long seed) {
         try (SimulatedNetwork network = SimulatedNetwork.planned(seed, RandomMeshTest::anyCluster)) {
             Scheduler scheduler = network.scheduler();

@@ -3,9 +3,9 @@ package dev.natsbroker.broker.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.NatsBroker;
-import dev.natsbroker.broker.conformance.Await;
 import dev.natsbroker.broker.conformance.LoopTurns;
 import dev.natsbroker.broker.conformance.RawClient;
+import dev.natsbroker.broker.runtime.Await;
 import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.AutoClose;

@@ -4,19 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import dev.natsbroker.broker.config.conf.ConfigException;
-import dev.natsbroker.broker.runtime.Seeds;
+import dev.natsbroker.broker.runtime.Sweep;
 import java.util.List;
 import java.util.Random;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Test;
 
 /**
  * A good file with words exchanged at random: options or a {@link ConfigException}, nothing else.
- *
- * <p>Longer runs: {@code -Dfuzz.iterations=1000000}; a run again: {@code -Dfuzz.seed=<seed>}.
  */
 class ConfigLoaderFuzzTest {
+    private static final int ITERATIONS = 5_000;
     private static final String GOOD = """
             host: 127.0.0.1, port: 4223, server_name: x, http: 8222, client_advertise: "h:1"
             ping_interval: "30s", write_deadline: 10, lame_duck_duration: "40s", max_payload: 1MB
@@ -52,15 +50,12 @@ class ConfigLoaderFuzzTest {
             "2016-05-04T18:53:41Z",
             "(\n)\n");
 
-    @Test
-    void shouldSurviveAnyFile() {
-        long seed = Seeds.chosen();
-        int iterations = Integer.getInteger("fuzz.iterations", 5_000);
-        System.out.println("options fuzz seed " + seed);
+    @Sweep(3)
+    void shouldSurviveAnyFile(long seed) {
         Random random = new Random(seed);
         assertThat(accepts(GOOD, seed)).as("the good file").isTrue();
         int refused = 0;
-        for (int i = 0; i < iterations; i++) {
+        for (int i = 0; i < ITERATIONS; i++) {
             refused += accepts(damaged(random), seed) ? 0 : 1;
         }
         assertThat(refused).as("files that are refused, seed " + seed).isPositive();

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.auth.NKey;
+import dev.natsbroker.broker.runtime.Await;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;

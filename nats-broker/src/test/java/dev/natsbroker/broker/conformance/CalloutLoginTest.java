@@ -7,6 +7,7 @@ import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.conformance.CalloutService.Grant;
 import dev.natsbroker.broker.conformance.LoginModel.Port;
 import dev.natsbroker.broker.conformance.LoginModel.Shown;
+import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.transport.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;

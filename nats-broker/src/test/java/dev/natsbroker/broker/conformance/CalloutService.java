@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.conformance.LoginModel.Port;
+import dev.natsbroker.broker.runtime.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Base64;

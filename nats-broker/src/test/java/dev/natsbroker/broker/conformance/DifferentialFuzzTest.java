@@ -3,30 +3,27 @@ package dev.natsbroker.broker.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.protocol.Mutations;
-import dev.natsbroker.broker.runtime.Seeds;
+import dev.natsbroker.broker.runtime.Sweep;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The same misbehaving connections for our broker and a nats-server: both have to send the same bytes. */
 @EnabledIfSystemProperty(named = TestServer.REFERENCE, matches = ".+")
 class DifferentialFuzzTest {
+    private static final int ITERATIONS = 3000;
     /** A nats-server sends it before the payload has come, and again when the payload comes in pieces. */
     private static final String PEDANTIC_ERROR = "-ERR 'Invalid Publish Subject'\r\n";
 
     private static final Pattern LF_BEHIND_VERB = Pattern.compile("[ \t]\n|(INFO|CONNECT)\n", Pattern.CASE_INSENSITIVE);
 
-    @Test
-    void shouldAnswerLikeTheReference() {
-        long seed = Seeds.chosen();
-        int iterations = Integer.getInteger("fuzz.iterations", 3000);
-        System.out.println("DifferentialFuzzTest fuzz.seed=" + seed + " fuzz.iterations=" + iterations);
+    @Sweep(1)
+    void shouldAnswerLikeTheReference(long seed) {
         Mutations mutations = new Mutations(seed);
         try (TestServer reference = ReferenceServer.start(Path.of(System.getProperty(TestServer.REFERENCE, "")), "");
                 TestServer ours = EmbeddedServer.start("")) {
-            for (int i = 0; i < iterations; i++) {
+            for (int i = 0; i < ITERATIONS; i++) {
                 byte[] connection = mutations.connection();
                 String text = new String(connection, StandardCharsets.ISO_8859_1);
                 if (!isComparable(text)) {

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.connection.ClosedClient;
+import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.ManualClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.time.Duration;
@@ -16,7 +17,6 @@ import java.util.Optional;
 
 /** Our broker on a clock that the test moves. */
 final class EmbeddedServer implements TestServer {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final NatsBroker broker;
     private final ManualClock clock;
@@ -133,6 +133,6 @@ final class EmbeddedServer implements TestServer {
     @Override
     public void close() {
         broker.stop();
-        assertThat(awaitStopped(PATIENCE)).as("broker has stopped").isTrue();
+        assertThat(awaitStopped(Await.LIMIT)).as("broker has stopped").isTrue();
     }
 }

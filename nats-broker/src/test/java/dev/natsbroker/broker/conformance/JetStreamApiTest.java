@@ -3,6 +3,7 @@ package dev.natsbroker.broker.conformance;
 import static dev.natsbroker.broker.conformance.JetStreamWire.quoted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

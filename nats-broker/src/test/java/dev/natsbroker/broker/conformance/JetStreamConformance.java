@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.conformance;
 
+import dev.natsbroker.broker.runtime.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.conformance;
 import static dev.natsbroker.broker.conformance.JetStreamWire.quoted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Seeds;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The same random traffic, from seeds, for our broker and a nats-server: what they answer is the same. Only what does not depend
- * on the time is asked for. The first seed and how many of them follow are {@code traffic.seed} and {@code traffic.seeds}.
+ * on the time is asked for.
  *
  * <p>What other seeds find has to be judged, for the reference errs too: among others, its consumers keep pending what a lowered
  * limit or a purge of a part has removed.
@@ -20,11 +21,9 @@ class JetStreamTrafficDifferentialTest {
     void shouldServeTheSameTrafficLikeTheReference(@TempDir Path ours, @TempDir Path theirs) {
         // given
         Path executable = Path.of(System.getProperty(TestServer.REFERENCE, ""));
-        long first = Long.getLong("traffic.seed", 200);
-        int seeds = Integer.getInteger("traffic.seeds", 10);
         try (TestServer reference = ReferenceServer.start(executable, conf(theirs));
                 TestServer broker = EmbeddedServer.start(conf(ours))) {
-            for (long seed = first; seed < first + seeds; seed++) {
+            for (long seed : Seeds.sweep(200, 10).toArray()) {
                 // when, then
                 try (JetStreamWire expected = new JetStreamWire(reference);
                         JetStreamWire actual = new JetStreamWire(broker)) {

@@ -3,14 +3,13 @@ package dev.natsbroker.broker.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.natsbroker.broker.runtime.Await;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
 
 /** Lame duck mode: the slow way to stop. */
-@Timeout(60)
 class LameDuckTest {
     private static final Duration GRACE = Duration.ofSeconds(1);
     private static final String[] CONF = {"lame_duck_grace_period: 1s", "lame_duck_duration: 31s"}; // 30 s is the least
@@ -57,7 +56,7 @@ class LameDuckTest {
             // time passed: PINGs are fine, an error is not
             assertThat(first.readUntilClosed()).doesNotContain("-ERR");
             assertThat(second.readUntilClosed()).doesNotContain("-ERR");
-            assertThat(server.awaitStopped(Duration.ofSeconds(10))).isTrue();
+            assertThat(server.awaitStopped(Await.LIMIT)).isTrue();
         }
     }
 
@@ -66,7 +65,7 @@ class LameDuckTest {
         try (TestServer server = TestServer.start(CONF)) {
             server.enterLameDuckMode();
 
-            assertThat(server.awaitStopped(Duration.ofSeconds(10))).isTrue();
+            assertThat(server.awaitStopped(Await.LIMIT)).isTrue();
         }
     }
 }

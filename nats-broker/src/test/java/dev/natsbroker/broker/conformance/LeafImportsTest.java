@@ -6,6 +6,7 @@ import static dev.natsbroker.broker.conformance.TraceClient.TRACED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import dev.natsbroker.broker.runtime.Await;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.conformance.LoginModel.Port;
 import dev.natsbroker.broker.conformance.LoginModel.Shown;
+import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.transport.TlsFiles;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -26,7 +27,6 @@ import tools.jackson.databind.node.MissingNode;
 
 /** A client or a leaf node at any port, which shows something and finds out what came of it. Blocking; used by one thread. */
 final class LoginPeer implements AutoCloseable {
-    private static final int READ_TIMEOUT_MILLIS = 30_000;
     private static final AtomicInteger NUMBERS = new AtomicInteger();
     private static final Pattern ACCOUNT = Pattern.compile("\"(?:remote_)?account\":\"([^\"]+)\"");
 
@@ -39,7 +39,7 @@ final class LoginPeer implements AutoCloseable {
     private LoginPeer(Port port, int number) throws IOException {
         this.port = port;
         this.socket = new Socket(InetAddress.getLoopbackAddress(), number);
-        socket.setSoTimeout(READ_TIMEOUT_MILLIS);
+        socket.setSoTimeout(Await.LIMIT_MILLIS);
         socket.setTcpNoDelay(true);
     }
 

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.conformance.LoginModel.Change;
 import dev.natsbroker.broker.conformance.LoginModel.Port;
 import dev.natsbroker.broker.conformance.LoginModel.Shown;
 import dev.natsbroker.broker.conformance.LoginModel.Who;
+import dev.natsbroker.broker.runtime.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

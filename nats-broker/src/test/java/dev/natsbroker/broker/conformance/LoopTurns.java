@@ -2,6 +2,7 @@ package dev.natsbroker.broker.conformance;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.runtime.Await;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import io.nats.client.Nats;
@@ -38,7 +39,6 @@ class MixedClusterTest {
     }
     """;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
 
     private final List<String> kinds;
     private final List<TestServer> servers = new ArrayList<>();
@@ -148,7 +148,7 @@ class MixedClusterTest {
 
         servers.get(2).enterLameDuckMode();
 
-        assertThat(servers.get(2).awaitStopped(PATIENCE)).isTrue();
+        assertThat(servers.get(2).awaitStopped(Await.LIMIT)).isTrue();
         awaitAnswerOf(2, requester);
         Await.until(
                 "the lame duck forgotten",

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import io.nats.client.Nats;
@@ -136,7 +137,7 @@ class MixedGatewaysTest {
 
         east.enterLameDuckMode();
 
-        assertThat(east.awaitStopped(Duration.ofSeconds(40))).isTrue();
+        assertThat(east.awaitStopped(Await.LIMIT)).isTrue();
         awaitAnswer(requester);
     }
 }

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.conformance;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.conformance;
 
+import dev.natsbroker.broker.runtime.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -7,14 +8,13 @@ import java.net.ServerSocket;
 
 /** The port of a scripted server, which the server under test connects to. Used by one thread. */
 final class PeerListener implements AutoCloseable {
-    private static final int PATIENCE_MILLIS = 30_000;
 
     private final ServerSocket socket;
 
     PeerListener() {
         try {
             socket = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-            socket.setSoTimeout(PATIENCE_MILLIS);
+            socket.setSoTimeout(Await.LIMIT_MILLIS);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.time.Duration;
 import java.util.List;

@@ -7,6 +7,7 @@ import static dev.natsbroker.broker.conformance.OperatedServer.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.auth.NKey;
+import dev.natsbroker.broker.runtime.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;

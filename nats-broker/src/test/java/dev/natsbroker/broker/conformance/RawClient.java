@@ -2,6 +2,7 @@ package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Await;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,7 +23,6 @@ import tools.jackson.databind.json.JsonMapper;
  * on every read; used by one thread.
  */
 public final class RawClient implements AutoCloseable {
-    private static final int READ_TIMEOUT_MILLIS = 30_000;
     private static final int BUFFER_SIZE = 64 << 10;
     private static final String PING = "PING\r\n";
     private static final JsonMapper JSON = new JsonMapper();
@@ -49,8 +49,8 @@ public final class RawClient implements AutoCloseable {
                 socket.setReceiveBufferSize(receiveBuffer);
             }
             socket.setTcpNoDelay(true);
-            socket.setSoTimeout(READ_TIMEOUT_MILLIS);
-            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), READ_TIMEOUT_MILLIS);
+            socket.setSoTimeout(Await.LIMIT_MILLIS);
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), Await.LIMIT_MILLIS);
             return new RawClient(socket);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -61,7 +61,7 @@ public final class RawClient implements AutoCloseable {
     public static RawClient of(Socket accepted) {
         try {
             accepted.setTcpNoDelay(true);
-            accepted.setSoTimeout(READ_TIMEOUT_MILLIS);
+            accepted.setSoTimeout(Await.LIMIT_MILLIS);
             return new RawClient(accepted);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.conformance;
 
+import dev.natsbroker.broker.runtime.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,7 +28,6 @@ public final class ReferenceServer implements TestServer {
     private static final Pattern LEAF_PORT = Pattern.compile("Listening for leafnode connections on .*:(\\d+)$");
     private static final Pattern GATEWAY_PORT = Pattern.compile("Listening for gateways connections on .*:(\\d+)$");
     private static final int ASK_MAX = 200;
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final Process process;
     private final Path conf;
@@ -239,14 +239,14 @@ public final class ReferenceServer implements TestServer {
     /** Lets the server end in order. */
     public void stop() {
         process.destroy();
-        awaitStopped(PATIENCE);
+        awaitStopped(Await.LIMIT);
         close();
     }
 
     @Override
     public void close() {
         process.destroyForcibly();
-        awaitStopped(PATIENCE);
+        awaitStopped(Await.LIMIT);
         try {
             Files.delete(conf);
         } catch (IOException e) {

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.transport.TestAuthority;
 import dev.natsbroker.broker.transport.TestAuthority.Answer;
 import dev.natsbroker.broker.transport.TlsFiles;
@@ -21,7 +22,6 @@ import tools.jackson.databind.JsonNode;
 
 /** Clients whose certificates an authority is asked about, as nats-server 2.15.1 lets them in or turns them away. */
 class RevokedClientsTest {
-    private static final int READ_TIMEOUT_MILLIS = 10_000;
 
     private static final String UPGRADE = RawClient.lines(
             "GET / HTTP/1.1",
@@ -61,7 +61,7 @@ class RevokedClientsTest {
 
     private static boolean isLetIn(TestServer server, SSLContext client) throws IOException {
         try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
-            plain.setSoTimeout(READ_TIMEOUT_MILLIS);
+            plain.setSoTimeout(Await.LIMIT_MILLIS);
             int b = 0;
             while (b != '\n') {
                 b = plain.getInputStream().read(); // INFO
@@ -145,7 +145,7 @@ class RevokedClientsTest {
     private static boolean isUpgraded(TestServer server, SSLContext client) throws IOException {
         try (Socket tls =
                 client.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), server.webSocketPort())) {
-            tls.setSoTimeout(READ_TIMEOUT_MILLIS);
+            tls.setSoTimeout(Await.LIMIT_MILLIS);
             tls.getOutputStream().write(UPGRADE.getBytes(StandardCharsets.US_ASCII));
             return new String(tls.getInputStream().readNBytes(12), StandardCharsets.US_ASCII).equals("HTTP/1.1 101");
         } catch (IOException refused) {

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -11,7 +12,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A port that a server connects to as a leaf node; the test says what the hub answers. Used by one thread. */
 final class ScriptedHub implements AutoCloseable {
-    private static final int PATIENCE_MILLIS = 30_000;
     private static final int GLANCE_MILLIS = 20;
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -38,7 +38,7 @@ final class ScriptedHub implements AutoCloseable {
     /** The next connection; nothing was said on it. */
     RawClient accept() {
         try {
-            port.setSoTimeout(PATIENCE_MILLIS);
+            port.setSoTimeout(Await.LIMIT_MILLIS);
             return RawClient.of(port.accept());
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -2,13 +2,12 @@ package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Await;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Clients that do not read what is sent to them. */
-@Timeout(60)
 class SlowConsumerTest {
     private static final int SMALL_BUFFER = 16 << 10;
     private static final String BLOCK = "PUB foo 65536\r\n" + "x".repeat(65536) + "\r\n";

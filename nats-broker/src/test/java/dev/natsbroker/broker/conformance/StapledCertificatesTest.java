@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.config.TlsOptions;
+import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.transport.TestAuthority;
 import dev.natsbroker.broker.transport.TestAuthority.Answer;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whether a server shows that its certificate was not revoked (OCSP stapling), as nats-server 2.15.1 does. */
 class StapledCertificatesTest {
-    private static final int READ_TIMEOUT_MILLIS = 10_000;
 
     private final TestAuthority authority = new TestAuthority();
 
@@ -44,7 +44,7 @@ class StapledCertificatesTest {
 
     private boolean isStapled(TestServer server) throws IOException {
         try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
-            plain.setSoTimeout(READ_TIMEOUT_MILLIS);
+            plain.setSoTimeout(Await.LIMIT_MILLIS);
             int b = 0;
             while (b != '\n') {
                 b = plain.getInputStream().read(); // INFO

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.conformance.JetStreamWire.Message;
+import dev.natsbroker.broker.runtime.Await;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -5,15 +5,14 @@ import static dev.natsbroker.broker.conformance.WebSocketClient.FINAL;
 import static dev.natsbroker.broker.conformance.WebSocketClient.PING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Await;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /** WebSocket clients that do not read what is sent to them. */
-@Timeout(60)
 class WebSocketBackPressureTest {
     private static final int SMALL_BUFFER = 16 << 10;
     private static final String WEB_SOCKET = "websocket { listen: \"127.0.0.1:-1\", no_tls: true }";

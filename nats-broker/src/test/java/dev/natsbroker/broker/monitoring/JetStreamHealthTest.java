@@ -7,6 +7,7 @@ import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblem;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
 import dev.natsbroker.broker.monitoring.jetstream.LaneInquiry;
 import dev.natsbroker.broker.monitoring.jetstream.StreamFigures;
+import dev.natsbroker.broker.runtime.Await;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -114,7 +115,7 @@ class JetStreamHealthTest {
 
             // when
             client.send("PUB s 5\r\nhello\r\n");
-            MonitoredBroker.await("the failure", () -> broker.get("/healthz").statusCode() == 503);
+            Await.until("the failure", () -> broker.get("/healthz").statusCode() == 503);
 
             // then
             String error = "JetStream takes no more writes to file streams until the server is restarted";
@@ -147,7 +148,7 @@ class JetStreamHealthTest {
             for (int i = 0; i < 10; i++) {
                 client.send("PUB s " + payload.length() + "\r\n" + payload + "\r\n");
             }
-            MonitoredBroker.await("a full disk", () -> broker.get("/healthz").statusCode() == 503);
+            Await.until("a full disk", () -> broker.get("/healthz").statusCode() == 503);
 
             // then
             assertThat(broker.get("/healthz").body()).contains("because the disk is full");
@@ -160,7 +161,7 @@ class JetStreamHealthTest {
             client.request("s", "hello");
 
             // then
-            MonitoredBroker.await("room", () -> {
+            Await.until("room", () -> {
                 broker.clock().advance(Duration.ofSeconds(1));
                 return broker.get("/healthz").statusCode() == 200;
             });

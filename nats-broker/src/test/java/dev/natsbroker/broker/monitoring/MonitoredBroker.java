@@ -5,6 +5,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
 import dev.natsbroker.broker.conformance.LoopTurns;
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.ManualClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
@@ -14,14 +15,12 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -31,12 +30,11 @@ public final class MonitoredBroker implements AutoCloseable {
     static final Instant START = Instant.parse("2026-01-02T03:04:05.060708Z");
 
     private static final JsonMapper JSON = new JsonMapper();
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final ManualClock clock = new ManualClock(START);
     private final LogLines log = new LogLines();
     private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(PATIENCE).build();
+            HttpClient.newBuilder().connectTimeout(Await.LIMIT).build();
     private final NatsBroker broker;
 
     private MonitoredBroker(UnaryOperator<BrokerOptionsBuilder> change, Disk disk) {
@@ -118,7 +116,7 @@ public final class MonitoredBroker implements AutoCloseable {
 
     public HttpResponse<String> request(String method, String pathAndQuery) {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + monitorPort() + pathAndQuery))
-                .timeout(PATIENCE)
+                .timeout(Await.LIMIT)
                 .method(method, HttpRequest.BodyPublishers.noBody())
                 .build();
         try {
@@ -142,17 +140,6 @@ public final class MonitoredBroker implements AutoCloseable {
 
     public static Collection<String> fields(JsonNode object) {
         return List.copyOf(object.propertyNames());
-    }
-
-    /** Looks again and again until the condition holds, for what the broker learns from its peer. */
-    public static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("Not within " + PATIENCE + ": " + what);
-            }
-            Thread.onSpinWait();
-        }
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
 import dev.natsbroker.broker.config.EngineOptions;
 import dev.natsbroker.broker.monitoring.pages.MonitoringPages;
+import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.Slf4jLog;
 import java.io.IOException;
@@ -19,7 +20,6 @@ import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.RepeatedTest;
@@ -76,11 +76,7 @@ class MonitoringServerTest {
 
     /** Waits until that many are left: a thread that has said it is done is alive for a moment more. */
     private static void awaitThreads(String prefix, long count) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (threadsNamed(prefix) != count) {
-            assertThat(System.nanoTime()).as("threads named %s left", prefix).isLessThan(deadline);
-            Thread.onSpinWait();
-        }
+        Await.until(count + " threads named " + prefix, () -> threadsNamed(prefix) == count);
     }
 
     private static long threadsNamed(String prefix) {

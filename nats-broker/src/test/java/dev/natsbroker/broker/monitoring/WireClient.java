@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.monitoring;
 
+import dev.natsbroker.broker.runtime.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -8,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 
 /** A NATS client that sends what a test says; each step waits until the broker has dealt with it. */
 public final class WireClient implements AutoCloseable {
-    private static final int PATIENCE_MILLIS = 10_000;
 
     private final Socket socket;
 
@@ -20,7 +20,7 @@ public final class WireClient implements AutoCloseable {
     static WireClient connect(int port, String fields) {
         try {
             Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
-            socket.setSoTimeout(PATIENCE_MILLIS);
+            socket.setSoTimeout(Await.LIMIT_MILLIS);
             WireClient client = new WireClient(socket);
             client.readLine();
             return client.send("CONNECT {\"verbose\":false,\"pedantic\":false" + fields + "}\r\n");
@@ -32,7 +32,7 @@ public final class WireClient implements AutoCloseable {
     /** Logs in in vain, and waits until the broker has closed the connection. */
     static void connectRefused(int port, String fields) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout(PATIENCE_MILLIS);
+            socket.setSoTimeout(Await.LIMIT_MILLIS);
             socket.getOutputStream()
                     .write(("CONNECT {\"verbose\":false" + fields + "}\r\n").getBytes(StandardCharsets.UTF_8));
             socket.getInputStream().readAllBytes();

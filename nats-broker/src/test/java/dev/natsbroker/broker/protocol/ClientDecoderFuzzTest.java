@@ -2,27 +2,24 @@ package dev.natsbroker.broker.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.natsbroker.broker.runtime.Seeds;
+import dev.natsbroker.broker.runtime.Sweep;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
 
 /**
  * Random connections: the decoder never throws, makes the same calls however the bytes are split, and keeps no more than what
- * may still become an operation. Longer with {@code -Dfuzz.iterations=1000000}, again with {@code -Dfuzz.seed=...}.
+ * may still become an operation.
  */
 class ClientDecoderFuzzTest {
+    private static final int ITERATIONS = 30_000;
     private final ClientDecoder decoder = new ClientDecoder();
 
-    @Test
-    void shouldTakeAnythingTheSameWayInAnySplit() {
-        long seed = Seeds.chosen();
-        int iterations = Integer.getInteger("fuzz.iterations", 30_000);
-        System.out.println("ClientDecoderFuzzTest fuzz.seed=" + seed + " fuzz.iterations=" + iterations);
+    @Sweep(3)
+    void shouldTakeAnythingTheSameWayInAnySplit(long seed) {
         Mutations mutations = new Mutations(seed);
         Random random = new Random(seed);
-        for (int i = 0; i < iterations; i++) {
+        for (int i = 0; i < ITERATIONS; i++) {
             byte[] connection = mutations.connection();
             String text = new String(connection, StandardCharsets.ISO_8859_1);
 

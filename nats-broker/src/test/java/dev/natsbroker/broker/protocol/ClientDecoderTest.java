@@ -140,7 +140,7 @@ class ClientDecoderTest {
     @Test
     void shouldMakeTheSameCallsForRandomSplits() {
         long seed = Seeds.chosen();
-        System.out.println("ClientDecoderTest fuzz.seed=" + seed);
+        System.out.println("ClientDecoderTest -Dtest.seed=" + seed);
         Random random = new Random(seed);
         for (int round = 0; round < 2000; round++) {
             String connection = joined(random);

@@ -10,6 +10,7 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.runtime.Await;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -336,7 +337,7 @@ class RouterTest {
         }
         stop.set(true);
 
-        assertThat(done.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(done.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
         assertThat(taken).isEqualTo(200_000);
         assertThat(account.interest().size()).isEqualTo(1);
     }

@@ -271,7 +271,7 @@ class NatsLogTest {
                 });
             }
             executor.shutdown();
-            assertThat(executor.awaitTermination(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(executor.awaitTermination(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
         }
 
         List<String> written = new ArrayList<>();

@@ -1,24 +1,48 @@
 package dev.natsbroker.broker.runtime;
 
+import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+
 /**
- * The seed of a random test. It is the same in every build, so that a build fails only for what has changed. {@code -Dfuzz.seed=random}
- * takes a fresh one, and {@code -Dfuzz.seed=<number>} that of an earlier run.
+ * The seeds of random tests. They are the same in every build, so that a build fails only for what has changed. {@code -Dtest.seed} takes
+ * others: a number, a range such as {@code 1..10000}, or {@code random}.
  */
 public final class Seeds {
+    private static final String PROPERTY = "test.seed";
     private static final long FIXED = 20_261_125;
 
     private Seeds() {}
 
-    /** The seed to use; the test prints it, or names it when it fails. */
+    /** The seed of a test that runs once; the test prints it, or names it when it fails. */
     public static long chosen() {
-        String wanted = System.getProperty("fuzz.seed");
-        if (wanted == null) {
-            return FIXED;
+        String wanted = System.getProperty(PROPERTY);
+        return wanted == null ? FIXED : parse(wanted).findFirst().orElseThrow();
+    }
+
+    /** The seeds of a sweep: {@code count} of them in the full tier, else only the first. */
+    public static LongStream sweep(long first, int count) {
+        String wanted = System.getProperty(PROPERTY);
+        if (wanted != null) {
+            return parse(wanted);
         }
-        try {
-            return wanted.equals("random") ? System.nanoTime() : Long.parseLong(wanted);
-        } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("fuzz.seed is \"" + wanted + "\": use a whole number, or random", e);
+        return LongStream.range(first, first + ("full".equals(System.getProperty("test.tier")) ? count : 1));
+    }
+
+    static LongStream parse(String wanted) {
+        if (wanted.equals("random")) {
+            return LongStream.of(RandomGenerator.getDefault().nextLong(1_000_000_000));
         }
+        Matcher range = Pattern.compile("(-?\\d{1,18})(?:\\.\\.(-?\\d{1,18}))?").matcher(wanted);
+        if (range.matches()) {
+            long first = Long.parseLong(range.group(1));
+            long last = range.group(2) == null ? first : Long.parseLong(range.group(2));
+            if (first <= last) {
+                return LongStream.rangeClosed(first, last);
+            }
+        }
+        throw new IllegalArgumentException(
+                PROPERTY + " is \"" + wanted + "\": use a whole number, a rising range such as 1..100, or random");
     }
 }

@@ -41,7 +41,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SyslogTest {
     private static final String TAG = "nats-server[" + ProcessHandle.current().pid() + "]: ";
     private static final Instant START = Instant.parse("2026-01-02T03:04:05Z");
-    private static final int TIMEOUT_MILLIS = 10_000;
 
     private final ManualClock clock = new ManualClock(START);
     private final ByteArrayOutputStream standardError = new ByteArrayOutputStream();
@@ -53,7 +52,7 @@ class SyslogTest {
     void shouldSendEachLevelWithItsSeverityByUdp() throws IOException {
         try (DatagramSocket server = new DatagramSocket(0, InetAddress.getLoopbackAddress());
                 NatsLog log = log("udp://127.0.0.1:" + server.getLocalPort(), true)) {
-            server.setSoTimeout(TIMEOUT_MILLIS);
+            server.setSoTimeout(Await.LIMIT_MILLIS);
 
             // when
             log.info("a");
@@ -78,7 +77,7 @@ class SyslogTest {
     void shouldCutAMessageThatIsTooLongForUdp() throws IOException {
         try (DatagramSocket server = new DatagramSocket(0, InetAddress.getLoopbackAddress());
                 NatsLog log = log("udp://127.0.0.1:" + server.getLocalPort(), false)) {
-            server.setSoTimeout(TIMEOUT_MILLIS);
+            server.setSoTimeout(Await.LIMIT_MILLIS);
 
             log.info("x".repeat(100_000));
 
@@ -90,7 +89,7 @@ class SyslogTest {
     void shouldConnectAgainWhenTheTcpServerWasAway() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 NatsLog log = log("tcp://127.0.0.1:" + server.getLocalPort(), false)) {
-            server.setSoTimeout(TIMEOUT_MILLIS);
+            server.setSoTimeout(Await.LIMIT_MILLIS);
 
             // when the server closes the first connection with unread data, so that the next line meets a reset
             try (Socket first = server.accept()) {
@@ -112,7 +111,7 @@ class SyslogTest {
             log.info("again " + i);
             try {
                 Socket accepted = server.accept();
-                accepted.setSoTimeout(TIMEOUT_MILLIS);
+                accepted.setSoTimeout(Await.LIMIT_MILLIS);
                 return accepted;
             } catch (SocketTimeoutException notYet) {
                 continue;
@@ -225,7 +224,7 @@ class SyslogTest {
     }
 
     private static BufferedReader reader(Socket socket) throws IOException {
-        socket.setSoTimeout(TIMEOUT_MILLIS);
+        socket.setSoTimeout(Await.LIMIT_MILLIS);
         return new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
     }
 

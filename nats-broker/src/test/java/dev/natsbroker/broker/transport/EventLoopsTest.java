@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.config.EngineOptions.Transport;
 import dev.natsbroker.broker.config.TlsOptions;
-import dev.natsbroker.broker.conformance.Await;
 import dev.natsbroker.broker.conformance.RawClient;
+import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -73,7 +73,7 @@ class EventLoopsTest {
                 "127.0.0.1", 0, loops, (channel, loop) -> channel.pipeline().addFirst(read));
         port.accept();
         try (RawClient client = RawClient.dial(port.address().getPort()).send("?")) {
-            Channel channel = read.begun.get(30, TimeUnit.SECONDS);
+            Channel channel = read.begun.get(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS);
             channel.writeAndFlush(Unpooled.copiedBuffer("last words", StandardCharsets.UTF_8), channel.voidPromise());
 
             // when
@@ -96,7 +96,7 @@ class EventLoopsTest {
         @Override
         protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) throws Exception {
             begun.complete(context.channel());
-            mayEnd.get(30, TimeUnit.SECONDS);
+            mayEnd.get(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,7 +64,7 @@ class StaplingTest {
             // given
             waiting.readLine();
             CompletableFuture<String> answer = CompletableFuture.supplyAsync(() -> pingOverTls(waiting));
-            TlsServer.await("question to the authority", () -> authority.questions() > 0);
+            Await.until("question to the authority", () -> authority.questions() > 0);
 
             // when
             other.readLine();

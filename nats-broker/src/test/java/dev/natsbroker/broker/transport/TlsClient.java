@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.transport;
 
+import dev.natsbroker.broker.runtime.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,7 +15,6 @@ import javax.net.ssl.SSLSocket;
 
 /** A client without any logic, which can start TLS at any time. Blocking, with a time limit on every read. */
 public final class TlsClient implements AutoCloseable {
-    private static final int READ_TIMEOUT_MILLIS = 10_000;
 
     private final Socket plain;
     private Socket socket;
@@ -27,7 +27,7 @@ public final class TlsClient implements AutoCloseable {
     /** Opens a socket and reads nothing yet. */
     public static TlsClient dial(int port) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout(READ_TIMEOUT_MILLIS);
+        socket.setSoTimeout(Await.LIMIT_MILLIS);
         socket.setTcpNoDelay(true);
         return new TlsClient(socket);
     }

@@ -7,20 +7,17 @@ import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.connection.ClosedClient;
 import dev.natsbroker.broker.link.TlsInfo;
+import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 /** A broker with TLS on a free port, and what it logged. */
 final class TlsServer implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final NatsBroker broker;
     private final List<String> log;
@@ -81,7 +78,7 @@ final class TlsServer implements AutoCloseable {
 
     /** What is known of the TLS of the only client. */
     TlsInfo tlsOfClient() {
-        await("one client", () -> open().size() == 1);
+        Await.until("one client", () -> open().size() == 1);
         return Objects.requireNonNull(open().get(0).snapshot(false).tls());
     }
 
@@ -96,7 +93,7 @@ final class TlsServer implements AutoCloseable {
 
     /** The same; {@code meanwhile} runs again and again until then. */
     String closeReason(Runnable meanwhile) {
-        await("a closed client", () -> {
+        Await.until("a closed client", () -> {
             meanwhile.run();
             return !closed().isEmpty();
         });
@@ -105,16 +102,6 @@ final class TlsServer implements AutoCloseable {
 
     private List<ClosedClient> closed() {
         return broker.view().clients().closed();
-    }
-
-    static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError("no " + what);
-            }
-            LockSupport.parkNanos(1_000_000);
-        }
     }
 
     @Override

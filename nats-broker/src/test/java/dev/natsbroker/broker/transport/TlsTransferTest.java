@@ -3,6 +3,7 @@ package dev.natsbroker.broker.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.config.HandshakeFirst;
+import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.ManualClock;
 import dev.natsbroker.broker.runtime.Seeds;
 import io.nats.client.Connection;
@@ -27,7 +28,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Messages through TLS: whatever way the bytes are cut, all of them arrive in their order. */
 @SuppressWarnings("try") // closing a client of jnats may be interrupted
 class TlsTransferTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     @ParameterizedTest
     @CsvSource({"TLSv1.2", "TLSv1.3"})
@@ -128,10 +128,10 @@ class TlsTransferTest {
             Dispatcher answers =
                     nats.createDispatcher(request -> nats.publish(request.getReplyTo(), request.getData()));
             answers.subscribe("echo");
-            nats.flush(PATIENCE);
+            nats.flush(Await.LIMIT);
 
             // when
-            Message answer = nats.request("echo", "hello".getBytes(StandardCharsets.US_ASCII), PATIENCE);
+            Message answer = nats.request("echo", "hello".getBytes(StandardCharsets.US_ASCII), Await.LIMIT);
 
             // then
             assertThat(answer).isNotNull();
@@ -159,9 +159,9 @@ class TlsTransferTest {
                 nats.forceReconnect();
 
                 // then
-                assertThat(reconnected.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                assertThat(reconnected.get(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS))
                         .isEqualTo("back");
-                nats.flush(PATIENCE);
+                nats.flush(Await.LIMIT);
             }
         }
     }
@@ -169,7 +169,7 @@ class TlsTransferTest {
     private static Options jnats(TlsServer server, boolean tlsFirst) {
         Options.Builder options = new Options.Builder()
                 .server("tls://localhost:" + server.port())
-                .connectionTimeout(PATIENCE)
+                .connectionTimeout(Await.LIMIT)
                 .sslContext(TlsFiles.client("client"));
         return (tlsFirst ? options.tlsFirst() : options).build();
     }

@@ -3,19 +3,17 @@ package dev.natsbroker.broker.config.conf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import dev.natsbroker.broker.runtime.Seeds;
+import dev.natsbroker.broker.runtime.Sweep;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
 
 /**
  * Random bytes and damaged files: the parser gives values or a {@link ConfigException}, nothing else.
- *
- * <p>Longer runs: {@code -Dfuzz.iterations=1000000}; a run again: {@code -Dfuzz.seed=<seed>}.
  */
 class ConfigParserFuzzTest {
+    private static final int ITERATIONS = 20_000;
     private static final List<String> GOOD = List.of(
             "host: 127.0.0.1\nport: 4222\nauthorization {\n  users = [ {user: a, password: \"b\\n\"} ]\n}\n# end\n",
             "{ \"a\": [1, 2.5, -3k ], 'b': { \"c\": true } }",
@@ -58,15 +56,12 @@ class ConfigParserFuzzTest {
             "\u00a0",
             "\uD834\uDD1E");
 
-    @Test
-    void shouldSurviveAnyInput() {
-        long seed = Seeds.chosen();
-        int iterations = Integer.getInteger("fuzz.iterations", 20_000);
-        System.out.println("config fuzz seed " + seed);
+    @Sweep(3)
+    void shouldSurviveAnyInput(long seed) {
         Random random = new Random(seed);
         ConfigParser parser = new ConfigParser(path -> "v: 1".getBytes(StandardCharsets.UTF_8), name -> null);
         int parsed = 0;
-        for (int i = 0; i < iterations; i++) {
+        for (int i = 0; i < ITERATIONS; i++) {
             byte[] input = random.nextInt(4) == 0 ? randomBytes(random) : damaged(random);
             ConfigParser again = new ConfigParser(path -> input, name -> name.length() < 2 ? "7" : null);
             parsed += parses(parser, new String(input, StandardCharsets.ISO_8859_1), input, seed) ? 1 : 0;

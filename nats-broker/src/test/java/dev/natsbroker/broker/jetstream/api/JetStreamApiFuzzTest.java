@@ -3,12 +3,11 @@ package dev.natsbroker.broker.jetstream.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.json.GoJson;
-import dev.natsbroker.broker.runtime.Seeds;
+import dev.natsbroker.broker.runtime.Sweep;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -17,6 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
  * refused changes nothing.
  */
 class JetStreamApiFuzzTest {
+    private static final int ITERATIONS = 200;
     private static final List<String> SUBJECTS = List.of(
             "INFO",
             "STREAM.NAMES",
@@ -94,16 +94,13 @@ class JetStreamApiFuzzTest {
 
     private final JsonMapper mapper = new JsonMapper();
 
-    @Test
-    void shouldSurviveWhateverIsAsked() {
-        long seed = Seeds.chosen();
-        int iterations = Integer.getInteger("fuzz.iterations", 200);
-        System.out.println("JetStreamApiFuzzTest fuzz.seed=" + seed + " fuzz.iterations=" + iterations);
+    @Sweep(3)
+    void shouldSurviveWhateverIsAsked(long seed) {
         Random random = new Random(seed);
         try (ApiFixture api = ApiFixture.withAccount()) {
             api.request("STREAM.CREATE.S", BODIES.get(4));
             api.publish("A", "s.1", null, "", "x".getBytes(StandardCharsets.UTF_8));
-            for (int i = 0; i < iterations; i++) {
+            for (int i = 0; i < ITERATIONS; i++) {
                 String subject = SUBJECTS.get(random.nextInt(SUBJECTS.size()));
                 String body = mutated(BODIES.get(random.nextInt(BODIES.size())), random);
                 check(api, subject, body, "iteration " + i + " of seed " + seed + ": " + subject + " <" + body + ">");

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.monitoring.meters.BrokerMeters;
+import dev.natsbroker.broker.runtime.Await;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
@@ -239,9 +240,9 @@ class LostServersTest {
         cluster.stop("S3");
         cluster.stop("S2");
 
-        assertThat(advisories.nextMessage(ReplicatedCluster.PATIENCE).getSubject())
+        assertThat(advisories.nextMessage(Await.LIMIT).getSubject())
                 .isEqualTo("$JS.EVENT.ADVISORY.STREAM.QUORUM_LOST.s");
-        assertThat(advisories.nextMessage(ReplicatedCluster.PATIENCE).getSubject())
+        assertThat(advisories.nextMessage(Await.LIMIT).getSubject())
                 .isEqualTo("$JS.EVENT.ADVISORY.CONSUMER.QUORUM_LOST.s.c");
     }
 

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
+import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.ServerLog;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
@@ -17,7 +18,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,15 +27,12 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /** Brokers S1, S2 and so on in this JVM that share their streams. Users {@code app} and {@code sys} have their names as passwords. */
 final class ReplicatedCluster implements AutoCloseable {
 
-    /** Elections run on real time, and the machine may be busy. */
-    static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
@@ -144,19 +141,15 @@ final class ReplicatedCluster implements AutoCloseable {
 
     /** A condition that throws is not true yet. */
     void await(String what, Callable<Boolean> condition) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        Exception last = null;
-        while (System.nanoTime() - end < 0) {
+        AtomicReference<Exception> last = new AtomicReference<>();
+        Await.until(() -> what + "; the last failure: " + last.get() + "\n" + String.join("\n", log), () -> {
             try {
-                if (condition.call()) {
-                    return;
-                }
+                return condition.call();
             } catch (Exception e) {
-                last = e;
+                last.set(e);
+                return false;
             }
-            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-        }
-        throw new AssertionError("Waited in vain for: " + what + "\n" + String.join("\n", log), last);
+        });
     }
 
     /** The result of the first call that does not throw, as for an application that tries again. */

@@ -6,6 +6,7 @@ import static dev.natsbroker.broker.jetstream.cluster.ClusterClient.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
 import io.nats.client.ConsumeOptions;
 import io.nats.client.KeyValue;
@@ -206,10 +207,10 @@ class ReplicatedStreamsTest {
 
         app.makeLeader("led", cluster.otherThan(app.leaderOf("led")));
 
-        assertThat(waiting.nextMessage(ReplicatedCluster.PATIENCE).getStatus().getMessage())
+        assertThat(waiting.nextMessage(Await.LIMIT).getStatus().getMessage())
                 .isEqualTo("Leadership Change");
         assertThat(GoJson.tree(advisories
-                                .nextMessage(ReplicatedCluster.PATIENCE)
+                                .nextMessage(Await.LIMIT)
                                 .getData())
                         .path("replicas"))
                 .hasSize(3);
@@ -312,9 +313,9 @@ class ReplicatedStreamsTest {
         Subscription pieces = app.connection().subscribe("pieces");
         JsonNode snapshot = app.ok("STREAM.SNAPSHOT.saved", "{'deliver_subject':'pieces'}");
         ByteArrayOutputStream archive = new ByteArrayOutputStream();
-        for (Message piece = pieces.nextMessage(ReplicatedCluster.PATIENCE);
+        for (Message piece = pieces.nextMessage(Await.LIMIT);
                 piece.getData().length > 0;
-                piece = pieces.nextMessage(ReplicatedCluster.PATIENCE)) {
+                piece = pieces.nextMessage(Await.LIMIT)) {
             archive.write(piece.getData());
         }
         app.api("STREAM.DELETE.saved", "");
@@ -324,8 +325,8 @@ class ReplicatedStreamsTest {
                         "{'config':%s,'state':%s}".formatted(snapshot.get("config"), snapshot.get("state")))
                 .path("deliver_subject")
                 .asString();
-        app.connection().request(to, archive.toByteArray(), ReplicatedCluster.PATIENCE);
-        app.connection().request(to, null, ReplicatedCluster.PATIENCE);
+        app.connection().request(to, archive.toByteArray(), Await.LIMIT);
+        app.connection().request(to, null, Await.LIMIT);
 
         cluster.await("three replicas", () -> app.serversOf("saved").size() == 3);
         assertThat(app.consumeUpTo("saved", "c", 5)).hasSameElementsAs(texts(3, 5));

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
@@ -126,7 +127,7 @@ class SharedGetsTest {
             reader.publish(GET + "s.x", answers.getSubject(), null);
         }
         for (int i = 0; i < count; i++) {
-            Message answer = answers.nextMessage(ReplicatedCluster.PATIENCE);
+            Message answer = answers.nextMessage(Await.LIMIT);
             assertThat(answer).isNotNull();
             if (answer.isStatusMessage()) {
                 assertThat(answer.getStatus().getCode()).isEqualTo(503);

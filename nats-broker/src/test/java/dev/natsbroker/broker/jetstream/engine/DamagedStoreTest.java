@@ -6,6 +6,7 @@ import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.engine.StoreWound.How;
 import dev.natsbroker.broker.jetstream.engine.StoreWound.Kind;
 import dev.natsbroker.broker.jetstream.engine.StoreWound.Place;
+import dev.natsbroker.broker.runtime.Sweep;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,38 +14,40 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Damage costs what was damaged, whichever file it hits, wherever and however: nothing else, and not in silence. More seeds:
- * {@code -Dnatsbroker.jetstream.seeds=N}.
- */
+/** Damage costs what was damaged, whichever file it hits, wherever and however: nothing else, and not in silence. */
 class DamagedStoreTest {
     private static final int FAILURES_MAX = 20;
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldCostWhatWasDamaged(boolean killed) throws IOException {
-        long first = Long.getLong("natsbroker.jetstream.seed", 1);
-        long count = Long.getLong("natsbroker.jetstream.seeds", 1);
+    @Tag("full")
+    @Sweep(1)
+    void shouldCostWhatWasDamagedAfterAStop(long seed) throws IOException {
+        assertThat(failuresOfAllDamage(seed, false)).isEmpty();
+    }
+
+    @Tag("full")
+    @Sweep(1)
+    void shouldCostWhatWasDamagedAfterAKill(long seed) throws IOException {
+        assertThat(failuresOfAllDamage(seed, true)).isEmpty();
+    }
+
+    private static List<String> failuresOfAllDamage(long seed, boolean killed) throws IOException {
         List<String> failures = new ArrayList<>();
-        for (long seed = first; seed < first + count; seed++) {
-            DamagedStores stores = new DamagedStores(seed, killed);
-            Random random = new Random(seed);
-            String name = "seed " + seed + (killed ? ", killed, " : ", stopped, ");
-            for (Kind kind : Kind.values()) {
-                for (How how : How.values()) {
-                    for (Place place : placesIn(kind, how, random)) {
-                        if (failures.size() < FAILURES_MAX) {
-                            damage(name, stores, kind, place, how, random, failures);
-                        }
+        DamagedStores stores = new DamagedStores(seed, killed);
+        Random random = new Random(seed);
+        String name = "seed " + seed + (killed ? ", killed, " : ", stopped, ");
+        for (Kind kind : Kind.values()) {
+            for (How how : How.values()) {
+                for (Place place : placesIn(kind, how, random)) {
+                    if (failures.size() < FAILURES_MAX) {
+                        damage(name, stores, kind, place, how, random, failures);
                     }
                 }
             }
         }
-        assertThat(failures).isEmpty();
+        return failures;
     }
 
     /** Small files are damaged at two places, whichever. */

@@ -10,7 +10,7 @@ import dev.natsbroker.broker.jetstream.stream.LaneFixture;
 import dev.natsbroker.broker.jetstream.stream.core.CommitQueue;
 import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.message.Publisher;
-import java.time.Duration;
+import dev.natsbroker.broker.runtime.Await;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -56,10 +56,10 @@ class LaneResourcesTest {
         CompletableFuture<String> free = change(second);
 
         // then
-        assertThat(free).succeedsWithin(Duration.ofSeconds(10));
+        assertThat(free).succeedsWithin(Await.LIMIT);
         assertThat(held).isNotDone();
         fixture.run(() -> logs.hold(0, false));
-        assertThat(held).succeedsWithin(Duration.ofSeconds(10));
+        assertThat(held).succeedsWithin(Await.LIMIT);
     }
 
     private static final class NoPublishers implements AccountPublishers {

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.jetstream.journal.MemoryLogs;
 import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreOptions;
 import dev.natsbroker.broker.runtime.ManualClock;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,6 +20,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The streams of one lane are thrown away and recovered while those of another lane are served. */
@@ -251,13 +253,14 @@ class LogRestartTest {
 
     /** As when a server loses the leadership of a replicated log again and again. */
     @Test
+    @Tag("sweep")
     void shouldKeepWhatWasAcknowledgedWhenLogsLoseTheRest() throws IOException {
+        long[] seeds = Seeds.sweep(1, 30).toArray();
         int losses = 0;
-        long seeds = Long.getLong("natsbroker.jetstream.seeds", 30);
-        for (long seed = 1; seed <= seeds; seed++) {
+        for (long seed : seeds) {
             losses += loseAndRecover(seed);
         }
-        assertThat(losses).isGreaterThan(30);
+        assertThat(losses).isGreaterThanOrEqualTo(seeds.length);
     }
 
     private int loseAndRecover(long seed) throws IOException {

@@ -1,20 +1,11 @@
 package dev.natsbroker.broker.jetstream.journal;
 
-import org.junit.jupiter.api.Test;
+import dev.natsbroker.broker.runtime.Sweep;
 
-/** Random histories on the simulated disk; {@code -Dnatsbroker.journal.seeds=n} makes more of them. */
+/** Random histories on the simulated disk. */
 class JournalSimulationTest {
-    @Test
-    void shouldLoseNothingConfirmedAndInventNothing() throws Exception {
-        int seeds = Integer.getInteger("natsbroker.journal.seeds", 60);
-        long first = Long.getLong("natsbroker.journal.seed", 0);
-        for (long seed = first; seed < first + seeds; seed++) {
-            try {
-                new JournalSimulation(seed).run();
-            } catch (Exception | AssertionError e) {
-                throw new AssertionError(
-                        "Fails with -Dnatsbroker.journal.seeds=1 -Dnatsbroker.journal.seed=" + seed, e);
-            }
-        }
+    @Sweep(value = 60, first = 0)
+    void shouldLoseNothingConfirmedAndInventNothing(long seed) throws Exception {
+        new JournalSimulation(seed).run();
     }
 }

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.runtime.Await;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,10 +15,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
 class SyncThreadTest {
     @Test
     void shouldLetForcesGetBetweenWorks() throws Exception {
@@ -43,7 +42,7 @@ class SyncThreadTest {
             for (int i = 0; i < 2000; i++) {
                 CountDownLatch done = new CountDownLatch(1);
                 sync.execute(done::countDown);
-                assertThat(done.await(30, TimeUnit.SECONDS)).isTrue();
+                assertThat(done.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
             }
         }
     }
@@ -73,10 +72,10 @@ class SyncThreadTest {
                 }
             });
             laneThread.execute(() -> appendThousand(sync, journals, recovery.startPosition(), lane, end));
-            assertThat(durable.await(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(durable.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
         } finally {
             laneThread.shutdown();
-            assertThat(laneThread.awaitTermination(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(laneThread.awaitTermination(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
         }
         new JournalRecovery(Disk.system(), journals).replay(asset -> new Recorder(asset, replayed));
         assertThat(replayed).hasSize(1000).isSorted();

@@ -5,30 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.replica.Manifest;
 import dev.natsbroker.broker.jetstream.replica.RecordFile;
+import dev.natsbroker.broker.runtime.Sweep;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
-/** More seeds: {@code -Dsimulation.first=1000 -Dsimulation.seeds=10000}. */
 class ClusterSimulationTest {
 
     private static final int STORY_LINES = Integer.getInteger("simulation.lines", 60);
 
-    static LongStream seeds() {
-        long first = Long.getLong("simulation.first", 1);
-        return LongStream.range(first, first + Long.getLong("simulation.seeds", 40));
-    }
-
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
+    @Sweep(40)
     void shouldKeepWhatWasAcknowledgedOnEveryReplica(long seed) {
         ClusterSimulation simulation = new ClusterSimulation(seed);
         try {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.monitoring.MonitoredBroker;
 import dev.natsbroker.broker.monitoring.RawHttp;
 import dev.natsbroker.broker.monitoring.WireClient;
+import dev.natsbroker.broker.runtime.Await;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -182,7 +183,7 @@ class ConnzTest {
     void shouldNoteThatAClientLeft() {
         broker.connect().close();
 
-        MonitoredBroker.await(
+        Await.until(
                 "closed client",
                 () -> broker.json("/connz?state=closed").path("total").asInt() == 1);
         assertThat(only("?state=closed").path("reason").asString()).isEqualTo("Client Closed");

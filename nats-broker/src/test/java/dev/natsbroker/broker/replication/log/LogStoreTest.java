@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.replication.ForgottenException;
 import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.runtime.Sweep;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -14,7 +15,6 @@ import org.junit.jupiter.api.Test;
 
 class LogStoreTest {
     private static final Path PATH = Path.of("/store/group");
-    private static final int SEEDS = Integer.getInteger("natsbroker.test.logSeeds", 60);
 
     private SimulatedDisk disk = new SimulatedDisk(1);
 
@@ -47,19 +47,13 @@ class LogStoreTest {
         }
     }
 
-    @Test
-    void shouldKeepWhatWasSyncedWheneverThePowerIsCut() throws IOException {
-        for (int seed = 0; seed < SEEDS; seed++) {
-            disk = new SimulatedDisk(seed);
-            Random random = new Random(seed);
-            LogStore store = create();
-            try {
-                for (int life = 0; life < 4; life++) {
-                    store = liveUntilCrash(store, random);
-                }
-            } catch (IOException | RuntimeException | AssertionError e) {
-                throw new AssertionError("With seed " + seed, e);
-            }
+    @Sweep(value = 60, first = 0)
+    void shouldKeepWhatWasSyncedWheneverThePowerIsCut(long seed) throws IOException {
+        disk = new SimulatedDisk(seed);
+        Random random = new Random(seed);
+        LogStore store = create();
+        for (int life = 0; life < 4; life++) {
+            store = liveUntilCrash(store, random);
         }
     }
 

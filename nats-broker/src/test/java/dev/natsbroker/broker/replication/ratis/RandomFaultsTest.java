@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.runtime.Seeds;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,9 +19,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The seed chooses the faults; the threads add their own chance. */
 class RandomFaultsTest {
-    private static final int ROUNDS = Integer.getInteger("natsbroker.test.faultRounds", 12);
+    private static final int ROUNDS = 12;
 
-    private final long seed = Long.getLong("natsbroker.test.seed", 1);
+    private final long seed = Seeds.chosen();
     private final Random random = new Random(seed);
     private final Map<String, CompletableFuture<LogMark>> proposed = new LinkedHashMap<>();
     private TestGroup group;

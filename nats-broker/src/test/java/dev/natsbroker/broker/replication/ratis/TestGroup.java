@@ -2,6 +2,7 @@ package dev.natsbroker.broker.replication.ratis;
 
 import dev.natsbroker.broker.replication.Consensus.Membership;
 import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.runtime.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -12,14 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /** Replicas on simulated disks. Time is real, so an election may come at any moment: whatever needs a leader is tried until it works. */
 final class TestGroup implements AutoCloseable {
     private static final Tuning TUNING = new Tuning(Duration.ofMillis(20), 16 << 10, 32 << 10);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     final MemoryNetwork network = new MemoryNetwork();
     final List<TestMember> members = new ArrayList<>();
@@ -97,13 +96,7 @@ final class TestGroup implements AutoCloseable {
     }
 
     void await(String what, BooleanSupplier condition) {
-        long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - start > PATIENCE.toNanos()) {
-                throw new AssertionError("Waited in vain for " + what + ":\n" + members);
-            }
-            LockSupport.parkNanos(2_000_000);
-        }
+        Await.until(() -> what + ":\n" + members, condition);
     }
 
     @Override

@@ -112,7 +112,7 @@ class ArchiveTest {
     void shouldRefuseDamageAndNeverFailOtherwise() {
         // given
         long seed = Seeds.chosen();
-        System.out.println("ArchiveTest fuzz.seed=" + seed);
+        System.out.println("ArchiveTest -Dtest.seed=" + seed);
         Random random = new Random(seed);
         for (int i = 0; i < 3000; i++) {
             byte[] damaged = OF_THE_REFERENCE.clone();
