@@ -10,6 +10,7 @@ import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jwt.AccountFinder;
 import dev.natsbroker.broker.jwt.AccountRegistry;
+import dev.natsbroker.broker.jwt.CalloutQueue;
 import dev.natsbroker.broker.jwt.CalloutServer;
 import dev.natsbroker.broker.jwt.FoundAccounts;
 import dev.natsbroker.broker.jwt.KeptAccounts;
@@ -72,7 +73,8 @@ record LoginServices(
                         requests,
                         clock,
                         random,
-                        slow),
+                        slow,
+                        new CalloutQueue(clock, slow)),
                 new VerifiedTokens(),
                 finder(given, requests, clock, log));
     }

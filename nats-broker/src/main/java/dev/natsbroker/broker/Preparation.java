@@ -11,6 +11,7 @@ import dev.natsbroker.broker.jwt.AccountFinder;
 import dev.natsbroker.broker.jwt.CalloutAuthenticator;
 import dev.natsbroker.broker.jwt.CalloutServer;
 import dev.natsbroker.broker.jwt.OperatorMode;
+import dev.natsbroker.broker.jwt.PortUserAuthenticator;
 import dev.natsbroker.broker.jwt.TokenAuthenticator;
 import dev.natsbroker.broker.jwt.VerifiedTokens;
 import dev.natsbroker.broker.runtime.BrokerClock;
@@ -74,15 +75,26 @@ record Preparation(
         return new Preparation(
                 options,
                 new ConnectionAdmission(
-                        options, users -> byJwt == null ? withCallout(users, options, callouts) : byJwt, slowLogins),
+                        options,
+                        users -> byJwt == null
+                                ? withCallout(users, options, callouts)
+                                : withOperator(users, byJwt, clock),
+                        slowLogins),
                 byJwt,
                 tls == null ? null : new TlsSetup(tls, options.allowNonTls(), clock, log),
                 webSocketTls == null ? null : TlsSetup.withoutInfo(webSocketTls, clock, log));
     }
 
+    private static Authenticator withOperator(
+            ConfiguredAuthenticator users, TokenAuthenticator byJwt, BrokerClock clock) {
+        return users.hasOwnUsers() ? new PortUserAuthenticator(users, byJwt.mode(), clock) : byJwt;
+    }
+
     private static Authenticator withCallout(
             ConfiguredAuthenticator users, BrokerOptions options, @Nullable CalloutServer server) {
         CalloutOptions callout = options.authorization().callout();
-        return callout == null || server == null ? users : new CalloutAuthenticator(users, options, callout, server);
+        return callout == null || server == null || users.hasOwnUsers()
+                ? users
+                : new CalloutAuthenticator(users, options, callout, server);
     }
 }

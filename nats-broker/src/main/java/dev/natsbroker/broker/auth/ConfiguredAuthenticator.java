@@ -21,6 +21,11 @@ public final class ConfiguredAuthenticator implements Authenticator {
         this.slow = slow;
     }
 
+    /** Whether the users belong to this port alone, so that no auth callout or operator is asked about them. */
+    public boolean hasOwnUsers() {
+        return policy.hasOwnUsers();
+    }
+
     @Override
     public LoginRequirements requirements() {
         return policy.requirements();

@@ -33,8 +33,7 @@ public final class ConnectionAdmission {
         this.proxies = new TrustedProxies(options.listen().trustedProxies());
         this.slow = slow;
         for (PortPolicy policy : new PortPolicies(options).all()) {
-            ConfiguredAuthenticator configured = new ConfiguredAuthenticator(policy, slow);
-            Authenticator authenticator = policy.hasOwnUsers() ? configured : delegation.apply(configured);
+            Authenticator authenticator = delegation.apply(new ConfiguredAuthenticator(policy, slow));
             LoginRequirements ofUsers = authenticator.requirements();
             ports.put(
                     policy.type(), new Port(policy, authenticator, proxies.isEmpty() ? ofUsers : ofUsers.withNonce()));
@@ -48,6 +47,10 @@ public final class ConnectionAdmission {
 
     /** Decides about a peer that logs in. Does not block. */
     public CompletionStage<AuthResult> admit(Credentials credentials) {
+        if (isUnpinned(credentials)) { // a reload has come between the handshake and CONNECT
+            return CompletableFuture.completedFuture(
+                    credentials.rejected("certificate is not pinned", Refusal.CREDENTIALS));
+        }
         if (proxies.isEmpty() || credentials.proxySig() == null) {
             return admit(credentials, null);
         }
@@ -72,12 +75,18 @@ public final class ConnectionAdmission {
         if (proxy != null && !proxies.trusts(proxy)) {
             return CompletableFuture.completedFuture(ended(known, Refusal.PROXY_NOT_TRUSTED));
         }
-        if (!port.policy().pinned().allows(credentials.certs())) {
+        if (isUnpinned(credentials)) {
             return CompletableFuture.completedFuture(ended(known, Refusal.CREDENTIALS));
         }
         return port.authenticator()
                 .reauthenticate(credentials, known)
                 .thenApply(result -> inSameAccount(known, through(proxy, credentials, result)));
+    }
+
+    /** Whether a peer may do without TLS, the port has decided by {@code allow_non_tls}. */
+    private boolean isUnpinned(Credentials credentials) {
+        return credentials.client().tls() != null
+                && !portOf(credentials.type()).policy().pinned().allows(credentials.certs());
     }
 
     private Port portOf(ConnectionType type) {

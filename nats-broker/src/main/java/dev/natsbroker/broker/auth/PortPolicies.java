@@ -42,12 +42,20 @@ final class PortPolicies {
     /** @throws IllegalArgumentException when permissions or a {@code no_auth_user} cannot be used */
     List<PortPolicy> all() {
         WebSocketOptions web = options.webSocket();
-        AuthorizationOptions ofWeb = web.enabled() ? web.applyTo(options).authorization() : server;
+        AuthorizationOptions ofWeb = web.enabled() ? ofWebSocket(web) : server;
         return List.of(
                 ofClients(ConnectionType.STANDARD, options.tls(), server),
                 ofClients(ConnectionType.WEBSOCKET, web.tls(), ofWeb),
                 ofLeafNodes(ConnectionType.LEAFNODE, options.leafNodes().tls(), server.noAuthUser()),
                 ofLeafNodes(ConnectionType.LEAFNODE_WS, web.tls(), ofWeb.noAuthUser()));
+    }
+
+    /** An emptied block does not open its port to the server's {@code no_auth_user}. */
+    private AuthorizationOptions ofWebSocket(WebSocketOptions web) {
+        AuthorizationOptions rules = web.applyTo(options).authorization();
+        return web.authorization().required()
+                ? rules.toBuilder().noAuthUser(web.authorization().noAuthUser()).build()
+                : rules;
     }
 
     private PortPolicy ofClients(ConnectionType type, @Nullable TlsOptions tls, AuthorizationOptions rules) {
@@ -60,7 +68,7 @@ final class PortPolicies {
         boolean maps = maps(leafs.tls());
         if (leafs.users().isEmpty()) {
             AuthorizationOptions rules = server.toBuilder()
-                    .noAuthUser(noAuthUser)
+                    .noAuthUser(leafs.authRequired() ? null : noAuthUser)
                     .required(server.required() || leafs.authRequired())
                     .build();
             return withUsersOfServer(type, maps, PinnedKeys.of(transport), rules, accountOrDefault(leafs.account()));

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.auth;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * What a peer proved when it logged in. Checking a hash or a signature takes milliseconds, so a reload does not repeat it: it compares what
  * the new rules ask for with this.
@@ -30,8 +32,12 @@ public sealed interface Proof {
         }
     }
 
-    /** An auth callout answered with this user JWT. */
-    record Callout(String jwt) implements Proof {
+    /**
+     * An auth callout answered with this user JWT.
+     *
+     * @param presented the user JWT that the peer has shown; null outside of operator mode
+     */
+    record Callout(String jwt, @Nullable String presented) implements Proof {
         @Override
         public String toString() {
             return "Callout";

@@ -69,6 +69,12 @@ public record UserIdentity(
         return new UserIdentity(name, accountName, permissions, limits, proof, proxyRequired, proxy, user);
     }
 
+    /** The same until its account expires, in seconds since 1970; 0 for never. For users without an expiry of their own. */
+    public UserIdentity endingWithAccount(long expiresSeconds) {
+        UserLimits ending = new UserLimits(limits.maxSubscriptions(), limits.maxPayload(), expiresSeconds, true);
+        return new UserIdentity(name, accountName, permissions, ending, proof, proxyRequired, proxy, signed);
+    }
+
     UserIdentity provenBy(Proof newProof) {
         return new UserIdentity(name, accountName, permissions, limits, newProof, proxyRequired, proxy, signed);
     }

@@ -37,13 +37,18 @@ final class LoginCheck {
         List<String> warnings = new ArrayList<>();
         AuthorizationOptions server = options.authorization();
         LeafNodeOptions leafs = options.leafNodes();
-        if (!namesAnybody(server)) {
-            warnIfRequired(server.required(), "authorization", warnings);
-            AuthorizationOptions web = options.webSocket().authorization();
-            warnIfRequired(web.required() && !namesAnybody(web), "websocket authorization", warnings);
-            warnIfRequired(leafs.authRequired() && leafs.users().isEmpty(), "leafnodes authorization", warnings);
+        AuthorizationOptions web = options.webSocket().authorization();
+        boolean hasLogins = namesAnybody(server);
+        if (server.required() && !hasLogins) {
+            warnings.add(ofEmptyBlock("authorization", false));
         }
-        if (leafs.account() != null && (namesAnybody(server) || !leafs.users().isEmpty())) {
+        if (web.required() && web.user() == null && web.token() == null) {
+            warnings.add(ofEmptyBlock("websocket authorization", hasLogins));
+        }
+        if (leafs.authRequired() && leafs.users().isEmpty()) {
+            warnings.add(ofEmptyBlock("leafnodes authorization", hasLogins));
+        }
+        if (leafs.account() != null && (hasLogins || !leafs.users().isEmpty())) {
             warnings.add("leafnodes authorization account " + GoFormat.quote(leafs.account())
                     + " has no effect: leaf nodes log in as users, and get the account of their user");
         }
@@ -58,11 +63,10 @@ final class LoginCheck {
                 || options.allUsers().findAny().isPresent();
     }
 
-    private static void warnIfRequired(boolean isRequired, String block, List<String> warnings) {
-        if (isRequired) {
-            warnings.add(
-                    block
-                            + " names no user and no token, so nobody can log in: add one, or remove the block to admit everybody");
-        }
+    private static String ofEmptyBlock(String block, boolean serverHasLogins) {
+        return block + " names no user and no token, so "
+                + (serverHasLogins
+                        ? "each user of the server can log in there, but not as its no_auth_user: add one, or remove the block"
+                        : "nobody can log in: add one, or remove the block to admit everybody");
     }
 }

@@ -25,7 +25,6 @@ public final class CalloutAuthenticator implements Authenticator {
     private final CalloutOptions callout;
     private final CalloutServer server;
     private final Callouts callouts;
-    private final CalloutQueue afterReload = new CalloutQueue();
 
     /** @param configured knows the users of the port */
     public CalloutAuthenticator(
@@ -65,7 +64,7 @@ public final class CalloutAuthenticator implements Authenticator {
     public CompletionStage<AuthResult> reauthenticate(Credentials credentials, UserIdentity known) {
         Claim claim = configured.claim(credentials);
         if (known.proof() instanceof Proof.Callout && isKnown(known.accountName())) {
-            return afterReload.add(() -> ask(claim));
+            return server.afterReload().add(known.proof(), () -> ask(claim));
         }
         return CompletableFuture.completedFuture(
                 isOfService(claim) || !isDelegated(claim)
@@ -129,7 +128,7 @@ public final class CalloutAuthenticator implements Authenticator {
                         account,
                         permissions == null ? null : Permissions.of(permissions),
                         TokenLimits.ofGranted(user.nats(), end, 0),
-                        new Proof.Callout(answer.text()))
+                        new Proof.Callout(answer.text(), null))
                 .signedAs(new SignedUser(null, account, "", account, List.of()))
                 .requiringProxy(TokenUsers.needsProxy(user.nats()));
     }

@@ -1,8 +1,14 @@
 package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.auth.AuthResult;
+import dev.natsbroker.broker.auth.Proof;
+import dev.natsbroker.broker.runtime.BrokerClock;
+import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
@@ -12,26 +18,53 @@ import org.jspecify.annotations.Nullable;
  * Limits how many requests are open at an auth callout. After a reload it is asked about all of its users, and requests that wait at the service
  * would time out. Thread-safe.
  */
-final class CalloutQueue {
-    private static final int OPEN_MAX = 8;
+public final class CalloutQueue {
+    static final int OPEN_MAX = 8;
+
+    /** Bounds how long a silent or slow service lets users keep their old rights. */
+    static final Duration WAIT_MAX = Duration.ofMinutes(1);
 
     /** The last request of each chain. */
     private final AtomicReferenceArray<@Nullable CompletableFuture<AuthResult>> tails =
             new AtomicReferenceArray<>(OPEN_MAX);
 
-    private final AtomicInteger added = new AtomicInteger();
+    /** The turn of the newest request about each login; the JWT that an auth callout has granted tells logins apart. */
+    private final Map<Proof, CompletableFuture<Boolean>> waiting = new ConcurrentHashMap<>();
 
-    /** Sends the request when an earlier one has been answered. */
-    CompletionStage<AuthResult> add(Supplier<CompletionStage<AuthResult>> request) {
+    private final AtomicInteger added = new AtomicInteger();
+    private final BrokerClock clock;
+    private final Executor executor;
+
+    public CalloutQueue(BrokerClock clock, Executor executor) {
+        this.clock = clock;
+        this.executor = executor;
+    }
+
+    /** Sends the request when an earlier one has been answered, unless a newer one about the same login has come by then. */
+    CompletionStage<AuthResult> add(Proof login, Supplier<CompletionStage<AuthResult>> request) {
+        long since = clock.nanoTime();
         CompletableFuture<Boolean> turn = new CompletableFuture<>();
-        CompletableFuture<AuthResult> answer = turn.thenCompose(ready -> request.get());
+        waiting.put(login, turn);
+        CompletableFuture<AuthResult> answer = turn.thenCompose(ready -> {
+            if (!waiting.remove(login, turn)) {
+                return rejected("a newer request has replaced this one");
+            }
+            return clock.nanoTime() - since > WAIT_MAX.toNanos()
+                    ? rejected("its turn has not come within " + WAIT_MAX.toSeconds() + " s of the reload")
+                    : request.get();
+        });
         CompletableFuture<AuthResult> before =
                 tails.getAndSet(Math.floorMod(added.getAndIncrement(), OPEN_MAX), answer);
         if (before == null) {
             turn.complete(true);
         } else {
-            before.whenComplete((result, failure) -> turn.complete(true));
+            before.whenCompleteAsync((result, failure) -> turn.complete(true), executor);
         }
         return answer;
+    }
+
+    private static CompletionStage<AuthResult> rejected(String why) {
+        return CompletableFuture.completedFuture(
+                new AuthResult.Rejected("authentication error - auth callout: " + why));
     }
 }

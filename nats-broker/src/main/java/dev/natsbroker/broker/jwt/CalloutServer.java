@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param cluster the name of its cluster; null if it stands alone
  * @param requests the way to the services
  * @param slow signs and checks signatures, which takes a part of a millisecond each
+ * @param afterReload holds the requests about those who are connected, of all ports and reloads
  */
 public record CalloutServer(
         NKey key,
@@ -28,4 +29,5 @@ public record CalloutServer(
         ServiceRequests requests,
         BrokerClock clock,
         RandomGenerator random,
-        Executor slow) {}
+        Executor slow,
+        CalloutQueue afterReload) {}

@@ -130,11 +130,16 @@ public final class TokenAuthenticator implements Authenticator {
         }
         Token user = answer.user();
         TrustedAccount account = users.accountOf(user);
-        if (!account.key().equals(asked.key()) && !asked.maySendTo(account.key())) {
-            throw new InvalidTokenException("the account may not send clients to " + account.key());
-        }
-        UserIdentity identity = users.identity(user, account, credentials, new Proof.Callout(answer.text()));
+        requireMaySend(asked, account);
+        Proof proof = new Proof.Callout(answer.text(), ((Proof.Jwt) entry.proof()).text());
+        UserIdentity identity = users.identity(user, account, credentials, proof);
         return succeeding(entry, identity).named(answer.nameOr(credentials));
+    }
+
+    private static void requireMaySend(TrustedAccount asked, TrustedAccount target) {
+        if (!target.key().equals(asked.key()) && !asked.maySendTo(target.key())) {
+            throw new InvalidTokenException("the account may not send clients to " + target.key());
+        }
     }
 
     /** The user of an auth callout keeps the need of a proxy that it came with, and in events that JWT's name and tags, as with nats-server. */
@@ -168,9 +173,21 @@ public final class TokenAuthenticator implements Authenticator {
         }
         TrustedAccount account = users.accountOf(user);
         requireProof(user, account, proof);
+        if (proof instanceof Proof.Callout callout && callout.presented() != null) {
+            requireStillSent(Token.readAgain(callout.presented(), Token.Kind.USER), account);
+        }
         UserIdentity identity =
                 users.identity(user, account, credentials, proof).named(known.name());
         return new AuthResult.Accepted(proof instanceof Proof.Callout ? succeeding(known, identity) : identity);
+    }
+
+    /** The account whose auth callout has admitted a peer must stand by the JWT that was presented, which may have expired since. */
+    private void requireStillSent(Token presented, TrustedAccount target) {
+        TrustedAccount asked = mode.accounts().get(TokenUsers.accountNamedBy(presented));
+        if (asked == null || !asked.signsUsersWith(presented.issuer()) || asked.hasRevoked(presented)) {
+            throw new InvalidTokenException("the account of its auth callout no longer vouches for it");
+        }
+        requireMaySend(asked, target);
     }
 
     /** Only the owner of the user's key can sign the nonce; a bearer need not be the owner. */

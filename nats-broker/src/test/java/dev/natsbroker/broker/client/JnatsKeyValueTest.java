@@ -125,7 +125,9 @@ class JnatsKeyValueTest extends JetStreamClientTests {
         assertThat(kv.keys(List.of("a.*", "b.x"))).containsExactlyInAnyOrder("a.x", "b.x");
         List<String> consumed = new ArrayList<>();
         BlockingQueue<KeyResult> results = kv.consumeKeys();
-        for (KeyResult r = results.poll(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS); !r.isDone(); r = results.poll(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)) {
+        for (KeyResult r = results.poll(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS);
+                !r.isDone();
+                r = results.poll(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)) {
             consumed.add(r.getKey());
         }
         assertThat(consumed).containsExactlyInAnyOrder("a.x", "b.x");

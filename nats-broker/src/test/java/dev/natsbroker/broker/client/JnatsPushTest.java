@@ -158,7 +158,8 @@ class JnatsPushTest extends JetStreamClientTests {
                 assertThat(message).as("message %s", i).isNotNull();
                 assertThat(message.metaData().streamSequence()).isEqualTo(i);
             }
-            assertThat(controlled.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+            assertThat(controlled.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS))
+                    .isTrue();
         }
     }
 

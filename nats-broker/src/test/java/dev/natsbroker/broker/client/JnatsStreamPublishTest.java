@@ -64,7 +64,10 @@ class JnatsStreamPublishTest extends JetStreamClientTests {
         }
 
         for (int i = 0; i < count; i++) {
-            assertThat(acks.get(i).get(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS).getSeqno()).isEqualTo(i + 1);
+            assertThat(acks.get(i)
+                            .get(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)
+                            .getSeqno())
+                    .isEqualTo(i + 1);
         }
         assertThat(jsm.getStreamInfo("ASYNC").getStreamState().getMsgCount()).isEqualTo(count);
     }

@@ -174,14 +174,16 @@ class JnatsTest {
     @Test
     void shouldSeeThatNobodyResponds() throws Exception {
         try (Connection connection = Brokers.connect(broker)) {
-            assertThatThrownBy(
-                            () -> connection.request("nobody.here", new byte[0]).get(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS))
+            assertThatThrownBy(() -> connection
+                            .request("nobody.here", new byte[0])
+                            .get(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS))
                     .isInstanceOf(CancellationException.class);
         }
         Options reporting = Brokers.options(broker).reportNoResponders().build();
         try (Connection connection = Brokers.connect(reporting)) {
-            assertThatThrownBy(
-                            () -> connection.request("nobody.here", new byte[0]).get(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS))
+            assertThatThrownBy(() -> connection
+                            .request("nobody.here", new byte[0])
+                            .get(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS))
                     .isInstanceOf(ExecutionException.class)
                     .cause()
                     .isInstanceOf(JetStreamStatusException.class)
@@ -287,7 +289,8 @@ class JnatsTest {
 
             publisher.publish("all", new byte[0]);
 
-            assertThat(received.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+            assertThat(received.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS))
+                    .isTrue();
         } finally {
             for (Connection connection : connections) {
                 connection.close();

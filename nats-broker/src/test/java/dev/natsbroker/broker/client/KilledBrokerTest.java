@@ -40,8 +40,8 @@ class KilledBrokerTest {
     private static final int IN_FLIGHT = 64;
     /** So short that what was delivered before a kill comes again while the next load runs. */
     private static final int ROUNDS = 2;
-    private static final Duration ACK_WAIT = Duration.ofMillis(300);
 
+    private static final Duration ACK_WAIT = Duration.ofMillis(300);
 
     @TempDir
     Path store;
@@ -105,7 +105,8 @@ class KilledBrokerTest {
         clients.forEach(Thread::start);
         assertThat(enough.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
         for (Told each : told) {
-            assertThat(each.begun.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+            assertThat(each.begun.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS))
+                    .isTrue();
         }
         broker.kill();
         for (Thread client : clients) {

@@ -85,8 +85,7 @@ class WebSocketTest {
             for (int i = 0; i < count; i++) {
                 assertThat(textOf(many.nextMessage(Await.LIMIT))).isEqualTo(Integer.toString(i));
             }
-            assertThat(Objects.requireNonNull(many.nextMessage(Await.LIMIT))
-                            .getData())
+            assertThat(Objects.requireNonNull(many.nextMessage(Await.LIMIT)).getData())
                     .isEqualTo(large);
         }
     }

@@ -38,6 +38,14 @@ class LoginCheckTest {
     }
 
     @Test
+    void shouldWarnThatTheUsersOfTheServerCountForAnEmptyBlockOfAPort() {
+        String conf = "authorization { user: u, password: p }\nleafnodes { port: 7422, authorization { users: [] } }";
+
+        assertThat(load(conf).warnings())
+                .anyMatch(warning -> warning.contains("each user of the server can log in there"));
+    }
+
+    @Test
     void shouldWarnOfAnAccountOfLeafNodesThatHaveToLogIn() {
         String leafNodes = "accounts { EDGE {} }\nleafnodes { port: 7422, authorization { account: EDGE } }\n";
 

@@ -18,6 +18,8 @@ import java.util.Optional;
 /** Our broker on a clock that the test moves. */
 final class EmbeddedServer implements TestServer {
 
+    static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+
     private final NatsBroker broker;
     private final ManualClock clock;
 
@@ -27,7 +29,7 @@ final class EmbeddedServer implements TestServer {
     }
 
     static EmbeddedServer start(String conf) {
-        ManualClock clock = new ManualClock(Instant.parse("2026-01-01T00:00:00Z"));
+        ManualClock clock = new ManualClock(START);
         NatsBroker broker =
                 NatsBroker.builder().options(options(conf)).clock(clock).start();
         return new EmbeddedServer(broker, clock);
@@ -35,7 +37,7 @@ final class EmbeddedServer implements TestServer {
 
     /** The same with a log that the test reads. */
     static EmbeddedServer start(String conf, ServerLog log) {
-        ManualClock clock = new ManualClock(Instant.parse("2026-01-01T00:00:00Z"));
+        ManualClock clock = new ManualClock(START);
         return new EmbeddedServer(
                 NatsBroker.builder()
                         .options(options(conf))

@@ -104,6 +104,8 @@ final class LoginModel {
             case ACCOUNTS -> alice;
             case GUEST_WITHOUT_WEBSOCKET -> shown.isAnonymous() ? when(!port.isWebSocket(), Who.GUEST.in("B")) : alice;
             case GUEST_OF_WEBSOCKET -> shown.isAnonymous() ? when(port.isWebSocket(), Who.GUEST.in("B")) : alice;
+            case GUEST_WITH_EMPTY_BLOCKS_OF_PORTS ->
+                shown.isAnonymous() ? when(port == Port.CLIENT, Who.GUEST.in("B")) : alice;
             case SYSTEM_ONLY -> besideAdmin;
             case SYSTEM_ONLY_WITH_EMPTY_USERS, SYSTEM_ONLY_WITH_A_TIMEOUT -> admin;
             case SYSTEM_ONLY_WITH_LEAF_USER -> port.isLeaf() ? ofLeafPort : besideAdmin;

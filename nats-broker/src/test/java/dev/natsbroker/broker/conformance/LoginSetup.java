@@ -19,6 +19,7 @@ enum LoginSetup {
     ACCOUNTS,
     GUEST_WITHOUT_WEBSOCKET,
     GUEST_OF_WEBSOCKET,
+    GUEST_WITH_EMPTY_BLOCKS_OF_PORTS,
     SYSTEM_ONLY,
     SYSTEM_ONLY_WITH_EMPTY_USERS,
     SYSTEM_ONLY_WITH_A_TIMEOUT,
@@ -93,6 +94,7 @@ enum LoginSetup {
             case GUEST_WITHOUT_WEBSOCKET ->
                 accounts(alice, guest + ", allowed_connection_types: [ STANDARD, LEAFNODE ] }") + "no_auth_user: guest";
             case GUEST_OF_WEBSOCKET -> accounts(alice, guest + " }");
+            case GUEST_WITH_EMPTY_BLOCKS_OF_PORTS -> accounts(alice, guest + " }") + "no_auth_user: guest";
             case SYSTEM_ONLY, SYSTEM_ONLY_WITH_LEAF_USER -> system;
             case SYSTEM_ONLY_WITH_EMPTY_USERS -> system + "authorization { users: [] }";
             case SYSTEM_ONLY_WITH_A_TIMEOUT -> system + "authorization { timeout: 0 }";
@@ -107,7 +109,7 @@ enum LoginSetup {
 
     private String ofWebSocket() {
         return switch (this) {
-            case OPEN_WITH_EMPTY_BLOCKS_OF_PORTS -> "authorization { token: \"\" }";
+            case OPEN_WITH_EMPTY_BLOCKS_OF_PORTS, GUEST_WITH_EMPTY_BLOCKS_OF_PORTS -> "authorization { token: \"\" }";
             case GUEST_OF_WEBSOCKET -> "no_auth_user: guest";
             case SECRET_FOR_EACH_PORT -> "authorization { user: page, password: page }";
             case CERTIFICATES_OF_WEBSOCKET -> tls("verify_and_map");
@@ -118,7 +120,7 @@ enum LoginSetup {
     private String ofLeafNodes() {
         return switch (this) {
             case OPEN_WITH_LEAF_ACCOUNT -> "authorization { account: B }";
-            case OPEN_WITH_EMPTY_BLOCKS_OF_PORTS -> "authorization { users: [] }";
+            case OPEN_WITH_EMPTY_BLOCKS_OF_PORTS, GUEST_WITH_EMPTY_BLOCKS_OF_PORTS -> "authorization { users: [] }";
             case SYSTEM_ONLY_WITH_LEAF_USER -> "authorization { user: edge, password: edge, account: SYS }";
             case SECRET_FOR_EACH_PORT -> "authorization { users: [ { user: edge, password: edge } ] }";
             case CERTIFICATES_AND_ONE_LEAF_USER ->

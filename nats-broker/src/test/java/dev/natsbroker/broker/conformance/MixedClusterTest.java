@@ -39,7 +39,6 @@ class MixedClusterTest {
     }
     """;
 
-
     private final List<String> kinds;
     private final List<TestServer> servers = new ArrayList<>();
     private final List<Connection> clients = new ArrayList<>();

@@ -29,25 +29,7 @@ class OperatorCalloutTest {
     private static final String BEARER = "'bearer_token':true";
     private static final String UNLIMITED = "'subs':-1,'data':-1,'payload':-1";
 
-    private final TestServer server = TestServer.start(
-            "operator: " + Tokens.operator(OPERATOR, ""),
-            "system_account: " + SYSTEM.publicKey(),
-            "authorization { timeout: 1 }",
-            "resolver: MEMORY",
-            "resolver_preload {",
-            SYSTEM.publicKey() + ": " + Tokens.account(OPERATOR, SYSTEM, "", ""),
-            ASKING.publicKey() + ": "
-                    + Tokens.account(
-                            OPERATOR,
-                            ASKING,
-                            "",
-                            "'signing_keys':['" + SIGNING.publicKey() + "'],'revocations':{'" + REVOKED.publicKey()
-                                    + "':" + Tokens.SIGNED + "},'authorization':{'auth_users':['" + SERVICE.publicKey()
-                                    + "'],'allowed_accounts':['" + ALLOWED.publicKey() + "']}"),
-            ALLOWED.publicKey() + ": "
-                    + Tokens.account(OPERATOR, ALLOWED, "", "'signing_keys':['" + ALLOWED_SIGNING.publicKey() + "']"),
-            OTHER.publicKey() + ": " + Tokens.account(OPERATOR, OTHER, "", ""),
-            "}");
+    private final TestServer server = TestServer.start(conf(REVOKED, ALLOWED));
     private final JetStreamWire service = new JetStreamWire(server, jwt(Tokens.user(ASKING, SERVICE, "", BEARER)));
     private final int requests = service.listen("$SYS.REQ.USER.AUTH");
 
@@ -55,6 +37,31 @@ class OperatorCalloutTest {
     void stop() {
         service.close();
         server.close();
+    }
+
+    private static String conf(NKey revoked, NKey allowed) {
+        return String.join(
+                "\n",
+                "operator: " + Tokens.operator(OPERATOR, ""),
+                "system_account: " + SYSTEM.publicKey(),
+                "authorization { timeout: 1 }",
+                "resolver: MEMORY",
+                "resolver_preload {",
+                SYSTEM.publicKey() + ": " + Tokens.account(OPERATOR, SYSTEM, "", ""),
+                ASKING.publicKey() + ": "
+                        + Tokens.account(
+                                OPERATOR,
+                                ASKING,
+                                "",
+                                "'signing_keys':['" + SIGNING.publicKey() + "'],'revocations':{'" + revoked.publicKey()
+                                        + "':" + Tokens.SIGNED + "},'authorization':{'auth_users':['"
+                                        + SERVICE.publicKey()
+                                        + "'],'allowed_accounts':['" + allowed.publicKey() + "']}"),
+                ALLOWED.publicKey() + ": "
+                        + Tokens.account(
+                                OPERATOR, ALLOWED, "", "'signing_keys':['" + ALLOWED_SIGNING.publicKey() + "']"),
+                OTHER.publicKey() + ": " + Tokens.account(OPERATOR, OTHER, "", ""),
+                "}");
     }
 
     private static String jwt(String token) {
@@ -179,6 +186,19 @@ class OperatorCalloutTest {
             assertThat(info(client)).contains("\"user\":\"user\",\"account\":\"" + home.publicKey() + '"');
         }
         client.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldCloseThoseWhomTheAskedAccountNoLongerSends(boolean isRevoked) {
+        try (RawClient client = connect()) {
+            answer(ASKING, ALLOWED, UNLIMITED);
+            client.expect("PONG\r\n");
+
+            server.reload(isRevoked ? conf(SENTINEL, ALLOWED) : conf(REVOKED, OTHER));
+
+            assertThat(client.readLine()).isEqualTo("-ERR 'Authorization Violation'");
+        }
     }
 
     private static NKey key(String name) {

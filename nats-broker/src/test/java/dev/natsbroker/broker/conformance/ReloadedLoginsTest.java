@@ -3,9 +3,11 @@ package dev.natsbroker.broker.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.transport.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** What a reload means for open connections beside other users, as with nats-server 2.15.1. */
@@ -33,6 +35,48 @@ class ReloadedLoginsTest {
             server.reload(conf.replace(pinned, "0".repeat(pinned.length())));
 
             assertThat(client.readUntil(line -> false)).isIn("", "-ERR 'Authorization Violation'");
+        }
+    }
+
+    @Test
+    void shouldRejectACertificateThatWasUnpinnedBetweenTheHandshakeAndTheLogin() throws IOException {
+        String pinned = Files.readString(TlsFiles.path("client-key.sha256")).strip();
+        String conf = LoginSetup.tls("pinned_certs: [ \"" + pinned + "\" ], verify");
+        try (TestServer server = TestServer.start(conf);
+                LoginPeer client = LoginPeer.open(server, LoginModel.Port.CLIENT, true)) {
+            server.reload(conf.replace(pinned, "0".repeat(pinned.length())));
+
+            assertThat(client.logIn("")).isNull();
+        }
+    }
+
+    @Test
+    void shouldCloseTheLeafNodeOfAConfiguredUserWhenItsAccountExpires() throws IOException {
+        assumeFalse(TestServer.isReference(), "moves the clock");
+        NKey operator = Tokens.key(NKey.Type.OPERATOR);
+        NKey system = Tokens.key(NKey.Type.ACCOUNT);
+        NKey edge = Tokens.key(NKey.Type.ACCOUNT);
+        long expires = EmbeddedServer.START.getEpochSecond() + 30;
+        try (TestServer server = TestServer.start(
+                        "operator: " + Tokens.operator(operator, ""),
+                        "system_account: " + system.publicKey(),
+                        "resolver: MEMORY",
+                        "resolver_preload {",
+                        system.publicKey() + ": " + Tokens.account(operator, system, "", ""),
+                        edge.publicKey() + ": " + Tokens.account(operator, edge, "'exp':" + expires, ""),
+                        "}",
+                        "leafnodes { listen: \"127.0.0.1:-1\"",
+                        "authorization { user: edge, password: edge, account: " + edge.publicKey() + " } }");
+                LoginPeer leaf = LoginPeer.open(server, LoginModel.Port.LEAF, false)) {
+            assertThat(leaf.logIn(LoginModel.Shown.LEAF_USER)).isEqualTo(edge.publicKey());
+
+            server.advance(Duration.ofSeconds(60));
+
+            assertThat(leaf.readUntil(line -> line.startsWith("-ERR")))
+                    .isEqualTo("-ERR 'Account Authentication Expired'");
+            try (LoginPeer next = LoginPeer.open(server, LoginModel.Port.LEAF, false)) {
+                assertThat(next.logIn(LoginModel.Shown.LEAF_USER)).isNull();
+            }
         }
     }
 

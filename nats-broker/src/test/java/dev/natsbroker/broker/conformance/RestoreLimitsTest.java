@@ -67,8 +67,12 @@ class RestoreLimitsTest {
                         + "'ack_floor':{'consumer_seq':0,'stream_seq':0}}}"));
     }
 
-    /** Restores the stream S from an archive whose state claims no bytes; returns the last answer. */
     private String restore(String storage, List<ArchiveEntry> entries) {
+        return restoreWith("'storage':'" + storage + "'", entries);
+    }
+
+    /** Restores the stream S from an archive whose state claims no bytes; returns the last answer. */
+    private String restoreWith(String fields, List<ArchiveEntry> entries) {
         ArchiveWriter archive = new ArchiveWriter();
         long consumers = entries.stream().filter(entry -> !entry.isMessage()).count();
         archive.add(
@@ -76,8 +80,7 @@ class RestoreLimitsTest {
         entries.forEach(archive::add);
         archive.end();
         byte[] all = archive.take();
-        String subject = client.apiJson(
-                        "STREAM.RESTORE.S", "{'config':{'name':'S','subjects':['S.>'],'storage':'" + storage + "'}}")
+        String subject = client.apiJson("STREAM.RESTORE.S", "{'config':{'name':'S','subjects':['S.>']," + fields + "}}")
                 .path("deliver_subject")
                 .asString();
         for (int at = 0; at < all.length; at += PIECE) {
@@ -153,6 +156,15 @@ class RestoreLimitsTest {
                 .doesNotContain("\"error\"");
 
         assertThat(client.state("S").path("consumer_count").asInt()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldRestoreConsumersThatExistedBeforeTheLimitOfTheStreamWasLowered() {
+        assumeFalse(TestServer.isReference(), "nats-server cannot restore such a backup");
+        start("", "");
+
+        assertThat(restoreWith("'max_consumers':1", List.of(consumer("a", ""), consumer("b", ""))))
+                .doesNotContain("\"error\"");
     }
 
     @Test

@@ -57,7 +57,8 @@ class CalloutCertificateTest {
                 this::answerNothing,
                 BrokerClock.system(),
                 RANDOM,
-                Runnable::run);
+                Runnable::run,
+                new CalloutQueue(BrokerClock.system(), Runnable::run));
         CalloutAuthenticator authenticator =
                 new CalloutAuthenticator(Ports.ofClients(options), options, callout, server);
         Credentials credentials = new Credentials(

@@ -271,7 +271,8 @@ class NatsLogTest {
                 });
             }
             executor.shutdown();
-            assertThat(executor.awaitTermination(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+            assertThat(executor.awaitTermination(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS))
+                    .isTrue();
         }
 
         List<String> written = new ArrayList<>();

@@ -45,21 +45,21 @@ final class RestoreChecks {
         }
     }
 
-    /** Fails unless a stream of {@code account} may have all these consumers. */
+    /**
+     * Fails unless a stream of {@code account} may have all these consumers. The stream's own {@code max_consumers} does not count: it may have
+     * been lowered below those that existed.
+     */
     static void requireAllowed(Map<String, ConsumerArchive> consumers, StreamConfig stream, JetStreamAccount account) {
         AccountResources resources = account.resources();
         ServerLimits limits = StreamRules.limitsOf(account, resources.limitsOf(stream.numReplicas()));
         long accountMax = resources.consumersMax(stream.numReplicas());
-        long streamMax = ConsumerChecks.maxOf(stream, account);
         long ofAccount = resources.consumers();
-        long ofStream = 0;
         for (Map.Entry<String, ConsumerArchive> consumer : consumers.entrySet()) {
             ConsumerConfig config = consumer.getValue().config();
             ofAccount++;
-            ofStream += config.direct() || config.sourcing() ? 0 : 1;
             try {
                 requireValid(consumer.getKey(), config, stream, limits);
-                if ((accountMax >= 0 && ofAccount > accountMax) || (streamMax > 0 && ofStream > streamMax)) {
+                if (accountMax >= 0 && ofAccount > accountMax) {
                     throw JetStreamError.MAXIMUM_CONSUMERS_LIMIT.toException();
                 }
             } catch (JetStreamException e) {

@@ -33,7 +33,6 @@ import tools.jackson.databind.JsonNode;
 /** Brokers S1, S2 and so on in this JVM that share their streams. Users {@code app} and {@code sys} have their names as passwords. */
 final class ReplicatedCluster implements AutoCloseable {
 
-
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private final Path folder;

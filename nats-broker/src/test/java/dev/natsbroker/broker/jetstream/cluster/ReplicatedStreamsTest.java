@@ -207,12 +207,8 @@ class ReplicatedStreamsTest {
 
         app.makeLeader("led", cluster.otherThan(app.leaderOf("led")));
 
-        assertThat(waiting.nextMessage(Await.LIMIT).getStatus().getMessage())
-                .isEqualTo("Leadership Change");
-        assertThat(GoJson.tree(advisories
-                                .nextMessage(Await.LIMIT)
-                                .getData())
-                        .path("replicas"))
+        assertThat(waiting.nextMessage(Await.LIMIT).getStatus().getMessage()).isEqualTo("Leadership Change");
+        assertThat(GoJson.tree(advisories.nextMessage(Await.LIMIT).getData()).path("replicas"))
                 .hasSize(3);
     }
 

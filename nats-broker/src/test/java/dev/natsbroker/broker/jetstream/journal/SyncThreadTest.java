@@ -42,7 +42,8 @@ class SyncThreadTest {
             for (int i = 0; i < 2000; i++) {
                 CountDownLatch done = new CountDownLatch(1);
                 sync.execute(done::countDown);
-                assertThat(done.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+                assertThat(done.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS))
+                        .isTrue();
             }
         }
     }
@@ -75,7 +76,8 @@ class SyncThreadTest {
             assertThat(durable.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
         } finally {
             laneThread.shutdown();
-            assertThat(laneThread.awaitTermination(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+            assertThat(laneThread.awaitTermination(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS))
+                    .isTrue();
         }
         new JournalRecovery(Disk.system(), journals).replay(asset -> new Recorder(asset, replayed));
         assertThat(replayed).hasSize(1000).isSorted();

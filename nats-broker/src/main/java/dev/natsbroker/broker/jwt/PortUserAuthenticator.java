@@ -1,0 +1,44 @@
+package dev.natsbroker.broker.jwt;
+
+import dev.natsbroker.broker.auth.AuthResult;
+import dev.natsbroker.broker.auth.Authenticator;
+import dev.natsbroker.broker.auth.Credentials;
+import dev.natsbroker.broker.auth.LoginRequirements;
+import dev.natsbroker.broker.auth.UserIdentity;
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.runtime.BrokerClock;
+import java.util.concurrent.CompletionStage;
+
+/** In operator mode: the users that a port has in the configuration, whose accounts are the operator's and may end. Immutable. */
+public record PortUserAuthenticator(Authenticator configured, OperatorMode mode, BrokerClock clock)
+        implements Authenticator {
+    @Override
+    public LoginRequirements requirements() {
+        return configured.requirements();
+    }
+
+    @Override
+    public CompletionStage<AuthResult> authenticate(Credentials credentials) {
+        return configured.authenticate(credentials).thenApply(this::untilAccountEnds);
+    }
+
+    @Override
+    public CompletionStage<AuthResult> reauthenticate(Credentials credentials, UserIdentity known) {
+        return configured.reauthenticate(credentials, known).thenApply(this::untilAccountEnds);
+    }
+
+    private AuthResult untilAccountEnds(AuthResult result) {
+        if (!(result instanceof AuthResult.Accepted accepted)
+                || accepted.identity().accountName().equals(BrokerOptions.GLOBAL_ACCOUNT)) {
+            return result;
+        }
+        UserIdentity user = accepted.identity();
+        TrustedAccount account = mode.accounts().get(user.accountName());
+        if (account == null || account.token().isExpiredAt(clock.now().getEpochSecond())) {
+            return new AuthResult.Rejected(
+                    "authentication error - account " + user.accountName() + " is unknown or has expired",
+                    AuthResult.Refusal.ACCOUNT_ENDED);
+        }
+        return new AuthResult.Accepted(user.endingWithAccount(account.token().expires()));
+    }
+}
