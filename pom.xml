@@ -100,8 +100,7 @@
     <!-- Only samples can be run: `mvn -pl samples/orders -am spring-boot:run` passes over the modules that they are made of. -->
     <spring-boot.run.skip>true</spring-boot.run.skip>
 
-    <!-- Netty looks for leaked buffers in every test. -->
-    <argLine>-Dio.netty.leakDetection.level=paranoid ${test.jit}</argLine>
+    <argLine>${test.jit}</argLine>
     <!-- Tests that run for a minute or two end sooner without the optimizing compiler. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
   </properties>

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.transport.EventLoops;
 import dev.natsbroker.broker.transport.Network;
+import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -19,6 +20,24 @@ import java.util.random.RandomGenerator;
  * because each type costs time at the start.
  */
 class Machine {
+    /** That of a server; see {@link NatsBrokerBuilder#electionTimeout}. */
+    static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
+
+    private final Duration electionTimeout;
+
+    Machine() {
+        this(ELECTION_TIMEOUT);
+    }
+
+    Machine(Duration electionTimeout) {
+        this.electionTimeout = electionTimeout;
+    }
+
+    /** Runs in real time, as the network does, whichever clock the broker has. */
+    Duration electionTimeout() {
+        return electionTimeout;
+    }
+
     /** Starts the event loops. */
     Network network(EngineOptions engine, BrokerClock clock, RandomGenerator random) {
         int count = engine.eventLoops() > 0

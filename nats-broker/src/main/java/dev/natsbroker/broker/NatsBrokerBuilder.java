@@ -8,17 +8,22 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.Slf4jLog;
 import dev.natsbroker.broker.transport.ChannelInterceptor;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Collects what a broker needs from outside. Not thread-safe. */
 public final class NatsBrokerBuilder {
+    /** With less, a follower would vote for another server while the lease of its leader still holds. */
+    private static final Duration ELECTION_TIMEOUT_MIN = Duration.ofMillis(400);
+
     private BrokerOptions options = BrokerOptions.defaults();
     private BrokerClock clock = BrokerClock.system();
     private @Nullable RandomGenerator random;
     private @Nullable ServerLog log;
     private Disk disk = Disk.system();
     private Interceptors interceptors = Interceptors.NONE;
+    private Duration electionTimeout = Machine.ELECTION_TIMEOUT;
     private @Nullable Runnable reload;
 
     NatsBrokerBuilder() {}
@@ -50,6 +55,21 @@ public final class NatsBrokerBuilder {
     /** The file layer for what JetStream keeps; the system's by default. */
     public NatsBrokerBuilder disk(Disk newDisk) {
         this.disk = newDisk;
+        return this;
+    }
+
+    /**
+     * About how long the followers of a Raft group wait for a silent leader before they elect another; 1 second by default. Tests of a cluster
+     * end sooner with less. Give all servers of a cluster the same.
+     *
+     * @throws IllegalArgumentException if it is less than 400 ms
+     */
+    public NatsBrokerBuilder electionTimeout(Duration timeout) {
+        if (timeout.compareTo(ELECTION_TIMEOUT_MIN) < 0) {
+            throw new IllegalArgumentException("The election timeout is " + timeout.toMillis() + " ms: use "
+                    + ELECTION_TIMEOUT_MIN.toMillis() + " ms or more");
+        }
+        this.electionTimeout = timeout;
         return this;
     }
 
@@ -97,7 +117,14 @@ public final class NatsBrokerBuilder {
     public NatsBroker start() {
         try {
             BrokerRuntime runtime = new BrokerRuntime(
-                    options, clock, randomOrDefault(), logOrDefault(), disk, new Machine(), interceptors, reload);
+                    options,
+                    clock,
+                    randomOrDefault(),
+                    logOrDefault(),
+                    disk,
+                    new Machine(electionTimeout),
+                    interceptors,
+                    reload);
             runtime.start();
             return new NatsBroker(runtime);
         } catch (IllegalArgumentException e) {

@@ -37,7 +37,8 @@ final class Replication implements AutoCloseable {
         Account system = Objects.requireNonNull(broker.accounts().systemAccount());
         this.network = new SystemNetwork(
                 broker.serverName(), broker.options().jetStream().domain(), system, broker.loops(), random, log);
-        this.consensus = new RatisConsensus(broker.serverName(), network, log, Tuning.DEFAULT, disk);
+        Tuning tuning = Tuning.DEFAULT.withElectionTimeout(broker.machine().electionTimeout());
+        this.consensus = new RatisConsensus(broker.serverName(), network, log, tuning, disk);
     }
 
     ClusterParts parts() {

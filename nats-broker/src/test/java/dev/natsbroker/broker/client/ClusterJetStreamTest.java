@@ -23,11 +23,13 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two servers of a cluster, of which the first one has JetStream, used by clients of the second one. */
 @SuppressWarnings("try") // Connection.close() declares InterruptedException
+@Tag("full")
 class ClusterJetStreamTest {
 
     @TempDir

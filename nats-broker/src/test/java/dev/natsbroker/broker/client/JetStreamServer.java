@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A server with JetStream for the official client: our broker inside this JVM or, to prove the tests themselves, a real
- * nats-server whose path is given as system property {@code conformance.reference}. Its files lie in a folder of their own,
+ * nats-server if the system property {@code conformance.reference} is true. Its files lie in a folder of their own,
  * which goes when it closes.
  */
 final class JetStreamServer implements AutoCloseable {
@@ -50,11 +50,10 @@ final class JetStreamServer implements AutoCloseable {
     }
 
     private void launch() {
-        Path executable = ReferenceServer.chosen();
-        if (executable == null) {
-            broker = Brokers.start(conf);
+        if (ReferenceServer.isChosen()) {
+            reference = ReferenceServer.start(conf);
         } else {
-            reference = ReferenceServer.start(executable, conf);
+            broker = Brokers.start(conf);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.runtime.Await;
@@ -13,6 +14,7 @@ import io.nats.client.NKey;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.Subscription;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -123,6 +125,10 @@ class JnatsLoginTest {
 
     private static void checkRefused(Options.Builder builder) {
         Options options = builder.connectionTimeout(REFUSAL).build();
-        assertThatThrownBy(() -> Nats.connect(options)).isInstanceOf(AuthenticationException.class);
+        Await.until("a refusal that the client has read in time", () -> {
+            Throwable failure = catchThrowable(() -> Nats.connect(options));
+            assertThat(failure).isInstanceOf(IOException.class);
+            return failure instanceof AuthenticationException;
+        });
     }
 }

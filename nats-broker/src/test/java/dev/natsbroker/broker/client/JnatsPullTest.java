@@ -18,6 +18,7 @@ import io.nats.client.OrderedConsumerContext;
 import io.nats.client.PullRequestOptions;
 import io.nats.client.PullSubscribeOptions;
 import io.nats.client.StreamContext;
+import io.nats.client.Subscription;
 import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
@@ -127,8 +128,10 @@ class JnatsPullTest extends JetStreamClientTests {
 
         assertThat(textOf(consumer.next(Await.LIMIT))).isEqualTo("1");
         assertThat(consumer.next(1000)).isNull();
-        try (FetchConsumer waiting = consumer.fetch(
-                FetchConsumeOptions.builder().maxMessages(1).expiresIn(10_000).build())) {
+        try (FetchConsumer waiting = consumer.fetch(FetchConsumeOptions.builder()
+                .maxMessages(1)
+                .expiresIn(Await.LIMIT_MILLIS)
+                .build())) {
             publish("NEXT", 2, 2);
             assertThat(textOf(waiting.nextMessage())).isEqualTo("2");
         }
@@ -255,10 +258,12 @@ class JnatsPullTest extends JetStreamClientTests {
         publish("NAK", 2, 3);
         Message second = consumer.next(Await.LIMIT);
         assertThat(textOf(second)).isEqualTo("2");
-        second.nakWithDelay(Duration.ofMillis(300));
         assertThat(textOf(consumer.next(Await.LIMIT))).isEqualTo("3");
+        long rejectedAt = System.nanoTime();
+        second.nakWithDelay(Duration.ofMillis(300));
         Message late = consumer.next(Await.LIMIT);
         assertThat(textOf(late)).isEqualTo("2");
+        assertThat(Duration.ofNanos(System.nanoTime() - rejectedAt)).isGreaterThan(Duration.ofMillis(250));
         late.ackSync(Await.LIMIT);
         ConsumerInfo info = consumer.getConsumerInfo();
         assertThat(info.getNumAckPending()).isEqualTo(1);
@@ -268,19 +273,21 @@ class JnatsPullTest extends JetStreamClientTests {
 
     @Test
     void shouldDeliverAgainAfterTheAckWait() throws Exception {
-        ConsumerContext consumer = stream("WAIT", 2)
+        ConsumerContext consumer = stream("WAIT", 1)
                 .createOrUpdateConsumer(
-                        explicit().ackWait(Duration.ofMillis(600)).maxDeliver(2).build());
+                        explicit().ackWait(Duration.ofMillis(200)).maxDeliver(2).build());
+        Subscription givenUp = connection.subscribe("$JS.EVENT.ADVISORY.CONSUMER.MAX_DELIVERIES.WAIT.d");
 
-        Message first = consumer.next(Await.LIMIT);
-        Message second = consumer.next(Await.LIMIT);
-        second.ackSync(Await.LIMIT);
-        first.inProgress();
+        consumer.next(Await.LIMIT).inProgress();
         Message again = consumer.next(Await.LIMIT);
 
         assertThat(textOf(again)).isEqualTo("1");
         assertThat(again.metaData().deliveredCount()).isEqualTo(2);
-        assertThat(consumer.next(1200)).isNull();
+        try (IterableConsumer messages = consumer.iterate()) {
+            assertThat(givenUp.nextMessage(Await.LIMIT)).isNotNull();
+            publish("WAIT", 2, 2);
+            assertThat(textOf(messages.nextMessage(Await.LIMIT))).isEqualTo("2");
+        }
     }
 
     @Test
@@ -293,7 +300,9 @@ class JnatsPullTest extends JetStreamClientTests {
             for (int i = 0; i < 3; i++) {
                 held.add(messages.nextMessage(Await.LIMIT));
             }
-            assertThat(messages.nextMessage(200)).isNull();
+            ConsumerInfo info = consumer.getConsumerInfo();
+            assertThat(info.getNumWaiting()).as("the request for more").isEqualTo(1);
+            assertThat(info.getDelivered().getStreamSequence()).isEqualTo(3);
             held.get(0).ack();
             assertThat(textOf(messages.nextMessage(Await.LIMIT))).isEqualTo("4");
         }
@@ -367,9 +376,11 @@ class JnatsPullTest extends JetStreamClientTests {
                 .group("jobs")
                 .minPending(100)
                 .build());
-        assertThat(subscription.nextMessage(1500)).isNull();
+        connection.flush(Await.LIMIT);
+        ConsumerInfo info = subscription.getConsumerInfo();
+        assertThat(info.getDelivered().getConsumerSequence()).isZero();
         subscription.pull(PullRequestOptions.builder(1)
-                .expiresIn(5000)
+                .expiresIn(Await.LIMIT_MILLIS)
                 .group("jobs")
                 .minPending(3)
                 .build());
@@ -399,7 +410,7 @@ class JnatsPullTest extends JetStreamClientTests {
 
     private static PullRequestOptions prioritized(int priority) {
         return PullRequestOptions.builder(1)
-                .expiresIn(10_000)
+                .expiresIn(Await.LIMIT_MILLIS)
                 .group("jobs")
                 .priority(priority)
                 .build();

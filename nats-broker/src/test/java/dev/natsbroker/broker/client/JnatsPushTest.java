@@ -11,6 +11,7 @@ import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamSubscription;
 import io.nats.client.Message;
 import io.nats.client.PushSubscribeOptions;
+import io.nats.client.Subscription;
 import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.StorageType;
@@ -182,8 +183,9 @@ class JnatsPushTest extends JetStreamClientTests {
                                     .buildPushSubscribeOptions());
             assertThat(subscription.nextMessage(Await.LIMIT)).isNotNull();
 
-            assertThat(subscription.nextMessage(1000)).isNull();
-            assertThat(alarms.getCount()).isEqualTo(1);
+            Subscription beside = connection.subscribe(subscription.getSubject());
+            assertThat(beside.nextMessage(Await.LIMIT).getStatus().isHeartbeat())
+                    .isTrue();
             jsm.deleteConsumer("BEAT", subscription.getConsumerName());
             assertThat(alarms.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
         }

@@ -29,12 +29,14 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The real server as a process, killed again and again while clients publish and acknowledge: whatever was answered is there afterwards.
  */
 @SuppressWarnings("try") // Connection.close() declares InterruptedException
+@Tag("full")
 class KilledBrokerTest {
     private static final int STREAMS = 3;
     private static final int IN_FLIGHT = 64;

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A broker whose JVM has little memory refuses and cuts off before it ends, and goes on. */
 @SuppressWarnings("try") // closing a connection may be interrupted
+@Tag("full")
 class LittleMemoryTest {
     private static final String LITTLE = "-Xmx96m";
     private static final JetStreamOptions PATIENT =

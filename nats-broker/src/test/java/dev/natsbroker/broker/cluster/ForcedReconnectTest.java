@@ -3,15 +3,14 @@ package dev.natsbroker.broker.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.NatsBroker;
-import dev.natsbroker.broker.conformance.Await;
 import dev.natsbroker.broker.conformance.RawClient;
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener;
 import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.Subscription;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.Test;
 
 /** The official Java client, told to leave its server in a cluster of three. */
 class ForcedReconnectTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final int SERVERS = 3;
 
     @AutoClose
@@ -40,7 +38,7 @@ class ForcedReconnectTest {
             for (int round = 0; round < SERVERS; round++) {
                 client.forceReconnect();
                 Await.until("the new connection", resubscribed::tryAcquire);
-                client.flush(PATIENCE);
+                client.flush(Await.LIMIT);
 
                 String home = client.getServerInfo().getServerId();
                 visited.add(home);
@@ -60,7 +58,7 @@ class ForcedReconnectTest {
         return Options.builder()
                 .server(cluster.get(0).clientUri().toString())
                 .noRandomize()
-                .connectionTimeout(PATIENCE)
+                .connectionTimeout(Await.LIMIT)
                 .connectionListener((connection, event) -> {
                     if (event == ConnectionListener.Events.RESUBSCRIBED) {
                         resubscribed.release();
@@ -85,7 +83,7 @@ class ForcedReconnectTest {
     private void assertReceives(Subscription subscription, int server, String reply) throws InterruptedException {
         try (RawClient publisher = cluster.connect(server)) {
             publisher.send("PUB foo " + reply + " 0\r\n\r\n").expectSilenceUntilPong();
-            assertThat(subscription.nextMessage(PATIENCE))
+            assertThat(subscription.nextMessage(Await.LIMIT))
                     .extracting(Message::getReplyTo)
                     .isEqualTo(reply);
         }

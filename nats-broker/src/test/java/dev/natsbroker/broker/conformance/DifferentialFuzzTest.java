@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.protocol.Mutations;
 import dev.natsbroker.broker.runtime.Sweep;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The same misbehaving connections for our broker and a nats-server: both have to send the same bytes. */
-@EnabledIfSystemProperty(named = TestServer.REFERENCE, matches = ".+")
+@WithNatsServer
 class DifferentialFuzzTest {
     private static final int ITERATIONS = 3000;
     /** A nats-server sends it before the payload has come, and again when the payload comes in pieces. */
@@ -21,7 +19,7 @@ class DifferentialFuzzTest {
     @Sweep(1)
     void shouldAnswerLikeTheReference(long seed) {
         Mutations mutations = new Mutations(seed);
-        try (TestServer reference = ReferenceServer.start(Path.of(System.getProperty(TestServer.REFERENCE, "")), "");
+        try (TestServer reference = ReferenceServer.start("");
                 TestServer ours = EmbeddedServer.start("")) {
             for (int i = 0; i < ITERATIONS; i++) {
                 byte[] connection = mutations.connection();

@@ -6,17 +6,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The same requests of JetStream's API for our broker and a nats-server: but for times and chance the answers are the same bytes. */
-@EnabledIfSystemProperty(named = TestServer.REFERENCE, matches = ".+")
+@WithNatsServer
 class JetStreamDifferentialTest {
     @Test
     void shouldAnswerLikeTheReference(@TempDir Path ours, @TempDir Path theirs) {
         // given
-        Path executable = Path.of(System.getProperty(TestServer.REFERENCE, ""));
-        try (TestServer reference = ReferenceServer.start(executable, conf(theirs));
+        try (TestServer reference = ReferenceServer.start(conf(theirs));
                 TestServer broker = EmbeddedServer.start(conf(ours));
                 ApiClient asksReference = new ApiClient(reference);
                 ApiClient asksBroker = new ApiClient(broker)) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.runtime.Seeds;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -15,13 +14,12 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>What other seeds find has to be judged, for the reference errs too: among others, its consumers keep pending what a lowered
  * limit or a purge of a part has removed.
  */
-@EnabledIfSystemProperty(named = TestServer.REFERENCE, matches = ".+")
+@WithNatsServer
 class JetStreamTrafficDifferentialTest {
     @Test
     void shouldServeTheSameTrafficLikeTheReference(@TempDir Path ours, @TempDir Path theirs) {
         // given
-        Path executable = Path.of(System.getProperty(TestServer.REFERENCE, ""));
-        try (TestServer reference = ReferenceServer.start(executable, conf(theirs));
+        try (TestServer reference = ReferenceServer.start(conf(theirs));
                 TestServer broker = EmbeddedServer.start(conf(ours))) {
             for (long seed : Seeds.sweep(200, 10).toArray()) {
                 // when, then

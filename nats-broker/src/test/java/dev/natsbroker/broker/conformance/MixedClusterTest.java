@@ -16,12 +16,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Three servers of both kinds in one cluster, which they form from one seed. Runs where {@value TestServer#REFERENCE} names a nats-server. */
-@EnabledIf("dev.natsbroker.broker.conformance.TestServer#isReference")
+/** Three servers of both kinds in one cluster, which they form from one seed. */
+@WithNatsServer
 @ParameterizedClass
 @ValueSource(strings = {"go go ours", "ours go go", "go ours ours", "ours ours go"})
 class MixedClusterTest {
@@ -57,7 +56,7 @@ class MixedClusterTest {
     private TestServer start(int number, int clusterPort) {
         String seed = number == 0 ? "" : "\"nats://127.0.0.1:" + servers.get(0).clusterPort() + '"';
         String text = String.format(Locale.ROOT, CONF, number, clusterPort, seed);
-        return kinds.get(number).equals("ours") ? EmbeddedServer.startInRealTime(text) : TestServer.start(text);
+        return kinds.get(number).equals("ours") ? EmbeddedServer.startInRealTime(text) : ReferenceServer.start(text);
     }
 
     @AfterEach
@@ -159,7 +158,7 @@ class MixedClusterTest {
     void shouldTakeOverTheLeafNodesOfALostServer() throws Exception {
         String text = "leafnodes { remotes: [{ url: \"nats://a:p@127.0.0.1:"
                 + servers.get(2).leafNodePort() + "\" }] }";
-        servers.add(kinds.get(2).equals("go") ? EmbeddedServer.startInRealTime(text) : TestServer.start(text));
+        servers.add(kinds.get(2).equals("go") ? EmbeddedServer.startInRealTime(text) : ReferenceServer.start(text));
         serveAt(3, "a");
         awaitAnswerOf(3, connect(0, "a"));
 

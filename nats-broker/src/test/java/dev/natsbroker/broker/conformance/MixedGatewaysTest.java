@@ -14,12 +14,11 @@ import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A cluster of our servers and one of nats-servers, with gateways between them. Runs where {@value TestServer#REFERENCE} names a nats-server. */
-@EnabledIf("dev.natsbroker.broker.conformance.TestServer#isReference")
+/** A cluster of our servers and one of nats-servers, with gateways between them. */
+@WithNatsServer
 @ParameterizedClass
 @ValueSource(booleans = {true, false})
 class MixedGatewaysTest {
@@ -52,7 +51,7 @@ class MixedGatewaysTest {
 
     private TestServer start(boolean isOurs, String cluster, String routes, int port, String gateways) {
         String text = String.format(Locale.ROOT, CONF, cluster, routes, port, gateways);
-        TestServer server = isOurs ? EmbeddedServer.startInRealTime(text) : TestServer.start(text);
+        TestServer server = isOurs ? EmbeddedServer.startInRealTime(text) : ReferenceServer.start(text);
         servers.add(server);
         return server;
     }

@@ -4,16 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.runtime.Await;
 import java.io.IOException;
-import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A nats-server in a cluster with ours reloads its configuration. Runs where {@value TestServer#REFERENCE} names one. */
-@EnabledIf("dev.natsbroker.broker.conformance.TestServer#isReference")
+/** A nats-server in a cluster with ours reloads its configuration. */
+@WithNatsServer
 @ParameterizedClass
 @CsvSource({"true, 3", "false, 3", "true, 5", "false, 5"})
 class MixedReloadTest {
@@ -43,7 +41,7 @@ class MixedReloadTest {
     }
 
     private static ReferenceServer startTheirs(String routes) {
-        return ReferenceServer.start(Objects.requireNonNull(ReferenceServer.chosen()), CONF.formatted(routes, THEIRS));
+        return ReferenceServer.start(CONF.formatted(routes, THEIRS));
     }
 
     private static String urlOf(TestServer server) {

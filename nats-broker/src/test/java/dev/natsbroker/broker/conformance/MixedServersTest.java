@@ -4,28 +4,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.runtime.Await;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Our server and a nats-server that work together, in both roles. Runs where {@value TestServer#REFERENCE} names one. */
-@EnabledIf("isReferenceNamed")
+/** Our server and a nats-server that work together, in both roles. */
+@WithNatsServer
 class MixedServersTest {
     private final List<TestServer> servers = new ArrayList<>();
 
-    static boolean isReferenceNamed() {
-        return TestServer.isReference();
-    }
-
     private TestServer start(boolean isOurs, String name, String conf) {
         String text = "server_name: " + name + "\n" + conf + "\n";
-        Path reference = Objects.requireNonNull(ReferenceServer.chosen());
-        TestServer server = isOurs ? EmbeddedServer.startInRealTime(text) : ReferenceServer.start(reference, text);
+        TestServer server = isOurs ? EmbeddedServer.startInRealTime(text) : ReferenceServer.start(text);
         servers.add(server);
         return server;
     }

@@ -12,15 +12,18 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A nats-server in a process of its own, with its monitoring on; which one, {@value TestServer#REFERENCE} says. */
+/** A nats-server in a process of its own, with its monitoring on; which one, {@value #PATH} says. */
 public final class ReferenceServer implements TestServer {
+    /** The system property with the path of a nats-server. */
+    static final String PATH = "test.nats-server";
+
     private static final Pattern CLIENT_PORT = Pattern.compile("Listening for client connections on .*:(\\d+)$");
     private static final Pattern MONITOR_PORT = Pattern.compile("Starting http monitor on .*:(\\d+)$");
     private static final Pattern WEB_SOCKET_PORT = Pattern.compile("Listening for websocket clients on .*:(\\d+)$");
@@ -44,18 +47,19 @@ public final class ReferenceServer implements TestServer {
         this.conf = conf;
     }
 
-    /** The nats-server that the tests shall talk to; null if they talk to our broker. */
-    public static @Nullable Path chosen() {
-        return TestServer.isReference() ? Path.of(System.getProperty(TestServer.REFERENCE, "")) : null;
+    /** Whether the tests that can talk to either server shall talk to nats-server. */
+    public static boolean isChosen() {
+        return TestServer.isReference();
     }
 
-    /** Starts the executable with this configuration, on free ports of the loopback interface. */
-    public static ReferenceServer start(Path executable, String text) {
+    /** Starts one with this configuration, on free ports of the loopback interface. */
+    public static ReferenceServer start(String text) {
+        String executable = Objects.requireNonNull(System.getProperty(PATH), "name a nats-server with -D" + PATH);
         try {
             Path conf = Files.createTempFile("reference", ".conf");
             Files.writeString(conf, text);
             Process process = new ProcessBuilder(
-                            executable.toString(), "-c", conf.toString(), "-a", "127.0.0.1", "-p", "-1", "-m", "-1")
+                            executable, "-c", conf.toString(), "-a", "127.0.0.1", "-p", "-1", "-m", "-1")
                     .redirectErrorStream(true)
                     .start();
             ReferenceServer server = new ReferenceServer(process, conf);

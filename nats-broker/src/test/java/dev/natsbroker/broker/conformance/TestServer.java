@@ -1,29 +1,23 @@
 package dev.natsbroker.broker.conformance;
 
-import java.nio.file.Path;
 import java.time.Duration;
 
 /**
  * The server that the conformance tests talk to: our broker inside this JVM, or, to prove the tests themselves, a real
- * nats-server whose path is given as system property {@value #REFERENCE}:
- *
- * <pre>mvn -pl nats-broker test -Dtest='dev.natsbroker.broker.conformance.*Test' -Dconformance.reference=/usr/sbin/nats-server</pre>
+ * nats-server if the system property {@value #REFERENCE} is true.
  */
 interface TestServer extends AutoCloseable {
-    /** The system property with the path of a nats-server. */
     String REFERENCE = "conformance.reference";
 
     /** Starts a server with these lines of nats.conf, on a free port of the loopback interface. */
     static TestServer start(String... conf) {
         String text = String.join("\n", conf) + "\n";
-        return isReference()
-                ? ReferenceServer.start(Path.of(System.getProperty(REFERENCE, "")), text)
-                : EmbeddedServer.start(text);
+        return isReference() ? ReferenceServer.start(text) : EmbeddedServer.start(text);
     }
 
     /** Whether a real nats-server is asked. */
     static boolean isReference() {
-        return !System.getProperty(REFERENCE, "").isEmpty();
+        return Boolean.getBoolean(REFERENCE);
     }
 
     /** The port for clients. */

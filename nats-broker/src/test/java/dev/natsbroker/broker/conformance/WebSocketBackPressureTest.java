@@ -79,7 +79,7 @@ class WebSocketBackPressureTest {
 
     /** nats-server does not hold frames, so that it has nothing to fear here. */
     @Test
-    @DisabledIfSystemProperty(named = TestServer.REFERENCE, matches = ".+")
+    @DisabledIfSystemProperty(named = TestServer.REFERENCE, matches = "true")
     void shouldTakeLittleBeforeTheLogin() {
         try (TestServer server = TestServer.start("authorization { token: t }", WEB_SOCKET);
                 WebSocketClient stranger = WebSocketClient.open(server.webSocketPort());

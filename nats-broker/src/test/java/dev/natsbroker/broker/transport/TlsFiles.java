@@ -2,6 +2,7 @@ package dev.natsbroker.broker.transport;
 
 import dev.natsbroker.broker.config.TlsCertificate;
 import dev.natsbroker.broker.config.TlsOptions;
+import dev.natsbroker.broker.runtime.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
@@ -51,7 +52,10 @@ public final class TlsFiles {
     /** A server with the certificate {@code NAME.pem}. */
     static TlsOptions.Builder server(String name) {
         TlsCertificate pair = pair(name);
-        return TlsOptions.builder().certFile(pair.certFile()).keyFile(pair.keyFile());
+        return TlsOptions.builder()
+                .certFile(pair.certFile())
+                .keyFile(pair.keyFile())
+                .timeout(Await.LIMIT);
     }
 
     /** The same, which asks clients for a certificate of the test authority. */

@@ -66,7 +66,8 @@ class TlsModesTest {
     void shouldCloseAClientThatNeverStartsTheHandshake() throws IOException {
         // given
         ManualClock clock = new ManualClock(Instant.parse("2026-01-01T00:00:00Z"));
-        try (TlsServer server = TlsServer.start(TlsFiles.server("server-rsa"), options -> options, clock);
+        try (TlsServer server = TlsServer.start(
+                        TlsFiles.server("server-rsa").timeout(Duration.ofSeconds(2)), options -> options, clock);
                 TlsClient client = server.dial()) {
             client.readLine();
 

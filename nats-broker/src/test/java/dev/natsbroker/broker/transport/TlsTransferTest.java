@@ -121,8 +121,8 @@ class TlsTransferTest {
     @CsvSource({"OFF, false", "ON, true", "AUTO, true", "AUTO, false"})
     void shouldServeTheJavaClient(HandshakeFirst.Mode mode, boolean tlsFirst) throws Exception {
         // given
-        HandshakeFirst first =
-                new HandshakeFirst(mode, mode == HandshakeFirst.Mode.AUTO ? Duration.ofMillis(300) : Duration.ZERO);
+        Duration fallback = tlsFirst ? Await.LIMIT : Duration.ofMillis(50);
+        HandshakeFirst first = new HandshakeFirst(mode, mode == HandshakeFirst.Mode.AUTO ? fallback : Duration.ZERO);
         try (TlsServer server = TlsServer.start(TlsFiles.verifyingServer().handshakeFirst(first));
                 Connection nats = Nats.connect(jnats(server, tlsFirst))) {
             Dispatcher answers =

@@ -14,6 +14,11 @@ public record Tuning(Duration tick, int segmentBytes, long tailBytes) {
     /** What a server uses. */
     public static final Tuning DEFAULT = new Tuning(Duration.ofMillis(100), 8 << 20, 128 << 20);
 
+    /** The same with a tick that makes an election begin after about {@code timeout}. */
+    public Tuning withElectionTimeout(Duration timeout) {
+        return new Tuning(timeout.dividedBy(10), segmentBytes, tailBytes);
+    }
+
     long nanos(int ticks) {
         return tick.toNanos() * ticks;
     }

@@ -14,11 +14,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A reload of all servers takes JetStream away from an account, or removes the account; another one brings it back. */
+@Tag("full")
 class AccountWithoutJetStreamTest {
     private static final List<String> STREAMS = List.of("one", "three", "memory");
 

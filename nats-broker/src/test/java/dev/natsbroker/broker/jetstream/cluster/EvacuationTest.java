@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server is evacuated before there is another one for its streams. */
+@Tag("full")
 class EvacuationTest {
     @Test
     void shouldMoveAStreamOnceThereIsAServerForIt(@TempDir Path folder) {

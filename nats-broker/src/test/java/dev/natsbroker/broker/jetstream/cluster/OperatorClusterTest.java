@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two servers that fetch an account with tiers from a web server. */
+@Tag("full")
 class OperatorClusterTest {
 
     private static final NKey OPERATOR = Tokens.key(NKey.Type.OPERATOR);

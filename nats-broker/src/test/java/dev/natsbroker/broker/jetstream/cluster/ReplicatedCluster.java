@@ -18,6 +18,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,17 +40,28 @@ final class ReplicatedCluster implements AutoCloseable {
     private final Map<String, NatsBroker> running = new TreeMap<>();
     private final List<Connection> connections = new ArrayList<>();
     private final Queue<String> log = new ConcurrentLinkedQueue<>();
+    private Duration electionTimeout = Duration.ofSeconds(1);
 
     ReplicatedCluster(Path folder) {
         this.folder = folder;
     }
 
     static ReplicatedCluster of(Path folder, int count) {
+        return new ReplicatedCluster(folder).startAll(count);
+    }
+
+    /** For tests that wait for elections, and do not mind one more on a busy machine. */
+    static ReplicatedCluster withShortElections(Path folder, int count) {
         ReplicatedCluster cluster = new ReplicatedCluster(folder);
+        cluster.electionTimeout = Duration.ofMillis(400);
+        return cluster.startAll(count);
+    }
+
+    private ReplicatedCluster startAll(int count) {
         for (int i = 1; i <= count; i++) {
-            cluster.start("S" + i);
+            start("S" + i);
         }
-        return cluster.awaitHealthy();
+        return awaitHealthy();
     }
 
     /** Starts a server with the store that it had, and routes to all that run. */
@@ -87,8 +99,11 @@ final class ReplicatedCluster implements AutoCloseable {
         BrokerOptions options = ConfigLoader.ofProcess(MappingCheck.NONE)
                 .loadText(text, BrokerOptions.defaults())
                 .options();
-        NatsBroker server =
-                NatsBroker.builder().options(options).log(new Lines(name)).start();
+        NatsBroker server = NatsBroker.builder()
+                .options(options)
+                .electionTimeout(electionTimeout)
+                .log(new Lines(name))
+                .start();
         running.put(name, server);
         return server;
     }

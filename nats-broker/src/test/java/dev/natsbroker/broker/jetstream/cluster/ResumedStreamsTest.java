@@ -7,12 +7,14 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Streams whose messages leave when they are acknowledged, after a restart or with another leader. */
+@Tag("full")
 class ResumedStreamsTest {
     private static final String QUEUE =
             "'retention':'workqueue','max_msgs':2,'discard':'new','sources':[{'name':'origin'}]";

@@ -14,10 +14,12 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Direct gets that the replicas of a stream share. An election may happen at any time on a busy machine, and then there are no responders. */
+@Tag("full")
 class SharedGetsTest {
 
     private static final String GET = "$JS.API.DIRECT.GET.s.";

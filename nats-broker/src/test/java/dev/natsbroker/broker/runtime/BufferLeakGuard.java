@@ -1,0 +1,59 @@
+package dev.natsbroker.broker.runtime;
+
+import io.netty.util.LeakPresenceDetector;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/**
+ * Fails a test class that leaves a buffer of Netty unreleased; JUnit finds it as a service. To see where the buffer was allocated, add
+ * {@code -Dio.netty.util.LeakPresenceDetector.trackCreationStack=true}.
+ */
+public final class BufferLeakGuard implements BeforeAllCallback {
+    private static volatile LeakPresenceDetector.ResourceScope scope =
+            new LeakPresenceDetector.ResourceScope("no test");
+
+    static {
+        System.setProperty("io.netty.customResourceLeakDetector", Detector.class.getName());
+    }
+
+    /** Counts the buffers of all threads for the test class that runs, which is one at a time in a JVM. Netty makes it. */
+    public static final class Detector<T> extends LeakPresenceDetector<T> {
+        public Detector(Class<?> resourceType, int samplingInterval) {
+            super(resourceType);
+        }
+
+        public Detector(Class<?> resourceType, int samplingInterval, long maxActive) {
+            super(resourceType);
+        }
+
+        @Override
+        protected ResourceScope currentScope() {
+            return scope;
+        }
+    }
+
+    @Override
+    public void beforeAll(ExtensionContext context) {
+        if (context.getEnclosingTestClasses().isEmpty()) {
+            String name = context.getDisplayName();
+            scope = new LeakPresenceDetector.ResourceScope(name);
+            // The store is closed last, after the static fields with @AutoClose.
+            AutoCloseable check = () -> requireAllReleased(name);
+            context.getStore(ExtensionContext.Namespace.create(BufferLeakGuard.class))
+                    .put(name, check);
+        }
+    }
+
+    /** Closing the scope adds the stack traces of the buffers that are left, if they were tracked. */
+    private static void requireAllReleased(String testClass) {
+        try (LeakPresenceDetector.ResourceScope ended = scope) {
+            scope = new LeakPresenceDetector.ResourceScope("no test");
+            Await.until("all buffers of " + testClass + " are released", () -> !ended.hasOpenResources());
+        }
+    }
+
+    /** Whether a buffer of the test class that runs has not been released yet. */
+    static boolean seesUnreleased() {
+        return scope.hasOpenResources();
+    }
+}
