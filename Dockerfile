@@ -6,20 +6,21 @@ ARG BASE_IMAGE=debian:stable-slim
 FROM ${BUILD_IMAGE} AS build
 WORKDIR /source
 COPY . .
-RUN mvn -B -ntp -Dmaven.test.skip=true -Dspotless.check.skip=true -P '!analysis' -pl nats-broker-app -am package \
+RUN mvn -B -ntp -DskipTests -Dexecutable.phase=none -P 'archive,!analysis' -pl nats-broker-app -am package \
  && nats-broker-app/src/assembly/with-runtime \
  && mv nats-broker-app/target/with-runtime/nats-server-* /nats-server
 
 FROM ${BASE_IMAGE}
 COPY --from=build /nats-server /opt/nats-server
 COPY nats-broker-app/src/docker/entrypoint /opt/nats-server/bin/
+COPY nats-broker-app/src/docker/flags.conf /opt/nats-server/
 COPY nats-broker-app/src/docker/nats-server.conf /etc/nats/
 RUN ln -s /opt/nats-server/bin/nats-server /usr/local/bin/nats-server \
  && mkdir -p /data && chown 1000:1000 /data
 USER 1000:1000
 VOLUME /data
 EXPOSE 4222 8222 6222
-# Lame duck mode: clients move to another server before this one stops. `docker stop` waits 10 s for that, `docker stop -t 60` longer.
+# Lame duck mode: clients move to another server before this one stops. That takes up to 30 s: use `docker stop -t 60`.
 STOPSIGNAL SIGUSR2
 ENTRYPOINT ["/opt/nats-server/bin/entrypoint"]
 CMD ["nats-server", "-c", "/etc/nats/nats-server.conf"]

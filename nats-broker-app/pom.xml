@@ -20,6 +20,10 @@
     <main.class>dev.natsbroker.app.NatsServerApplication</main.class>
     <!-- What the launcher runs, as in the archive: lib/ with a thin jar and its libraries; cache/ is made from them. -->
     <server.directory>${project.build.directory}/server</server.directory>
+    <!-- The archive and its list of licences are made in the profiles below only. -->
+    <archive.phase>none</archive.phase>
+    <!-- The application as one jar; the launcher's build does without it. -->
+    <executable.phase>package</executable.phase>
   </properties>
 
   <dependencies>
@@ -93,6 +97,7 @@
           </archive>
         </configuration>
         <executions>
+          <!-- After the libraries: the launcher takes this jar as the sign of a complete build. -->
           <execution>
             <id>thin</id>
             <phase>package</phase>
@@ -119,7 +124,7 @@
         <executions>
           <execution>
             <id>libraries</id>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
@@ -131,7 +136,7 @@
           <!-- Without these files Netty unpacks its library at each start, for which it needs a folder that it may write to. -->
           <execution>
             <id>native-libraries</id>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>unpack-dependencies</goal>
             </goals>
@@ -173,7 +178,7 @@
         <executions>
           <execution>
             <id>list-licenses</id>
-            <phase>package</phase>
+            <phase>${archive.phase}</phase>
             <goals>
               <goal>add-third-party</goal>
             </goals>
@@ -191,7 +196,7 @@
         <executions>
           <execution>
             <id>archive</id>
-            <phase>package</phase>
+            <phase>${archive.phase}</phase>
             <goals>
               <goal>single</goal>
             </goals>
@@ -213,6 +218,7 @@
         <executions>
           <execution>
             <id>executable</id>
+            <phase>${executable.phase}</phase>
             <goals>
               <goal>repackage</goal>
             </goals>
@@ -224,4 +230,25 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>archive</id>
+      <properties>
+        <archive.phase>package</archive.phase>
+      </properties>
+    </profile>
+    <profile>
+      <id>full</id>
+      <properties>
+        <archive.phase>package</archive.phase>
+      </properties>
+    </profile>
+    <profile>
+      <id>release</id>
+      <properties>
+        <archive.phase>package</archive.phase>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -11,6 +11,13 @@
       <source>${project.basedir}/../nats-server</source>
       <outputDirectory>bin</outputDirectory>
       <fileMode>0755</fileMode>
+      <lineEnding>lf</lineEnding>
+    </file>
+    <file>
+      <source>${project.basedir}/src/assembly/nats-server.cmd</source>
+      <outputDirectory>bin</outputDirectory>
+      <fileMode>0644</fileMode>
+      <lineEnding>crlf</lineEnding>
     </file>
     <file>
       <source>${project.basedir}/../LICENSE</source>

@@ -1,0 +1,40 @@
+@echo off
+rem Starts the broker on Windows with nats-server's flags. Ctrl-C stops it.
+rem
+rem   JAVA_HOME               the Java to run with, version 17 or later; without it, the java on the PATH
+rem   NATS_SERVER_JAVA_OPTS   more options for the JVM, for instance -Xmx2g
+setlocal DisableDelayedExpansion
+
+set "NATS_SERVER_LIB=%~dp0..\lib"
+if not exist "%NATS_SERVER_LIB%\nats-broker-app-thin.jar" goto no_application
+if "%~1"=="--make-cache" goto no_cache
+
+if defined JAVA_HOME goto java_home
+set "NATS_SERVER_JAVA=java.exe"
+where /q java.exe
+if errorlevel 1 goto no_java
+goto run
+
+:java_home
+set "NATS_SERVER_JAVA=%JAVA_HOME:"=%\bin\java.exe"
+if not exist "%NATS_SERVER_JAVA%" goto no_java
+
+:run
+rem Those options of the launcher for Linux and macOS that every Java from 17 on takes.
+set "NATS_SERVER_DEFAULTS=-XX:MaxRAMPercentage=40 -XX:MinRAMPercentage=40 -XX:+UseSerialGC -Xms24m -XX:-UsePerfData"
+set "NATS_SERVER_DEFAULTS=%NATS_SERVER_DEFAULTS% -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=25 -XX:-ShrinkHeapInSteps"
+set "NATS_SERVER_DEFAULTS=%NATS_SERVER_DEFAULTS% -Dio.netty.leakDetection.level=disabled"
+"%NATS_SERVER_JAVA%" %NATS_SERVER_DEFAULTS% "-XX:CompileCommandFile=%NATS_SERVER_LIB%\compiler-hints" %NATS_SERVER_JAVA_OPTS% -jar "%NATS_SERVER_LIB%\nats-broker-app-thin.jar" %*
+exit /b %ERRORLEVEL%
+
+:no_application
+>&2 echo nats-server: "%NATS_SERVER_LIB%\nats-broker-app-thin.jar" is missing: this file only works in the folder bin of the unpacked archive
+exit /b 1
+
+:no_cache
+>&2 echo nats-server: there is no start cache on Windows: start the server without --make-cache
+exit /b 1
+
+:no_java
+>&2 echo nats-server: no Java found in JAVA_HOME or, without that, on the PATH: install Java 17 or later, and set JAVA_HOME to it
+exit /b 1
