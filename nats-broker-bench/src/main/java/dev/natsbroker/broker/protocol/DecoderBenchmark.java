@@ -65,6 +65,11 @@ public class DecoderBenchmark {
         }
 
         @Override
+        public void onMissingConnect() {
+            throw new IllegalStateException("no CONNECT is required in this benchmark");
+        }
+
+        @Override
         public boolean headersSupported() {
             return true;
         }
