@@ -12,11 +12,11 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures two NATS servers side by side in one run, turn by turn: both run at once, one idles while the other is measured, and
+ * Measures imports and WebSocket on two NATS servers side by side, turn by turn: both run at once, one idles while the other is measured, and
  * medians are compared. What counts is the server's own processor time for each message, read from {@code /proc}: it holds on
  * a noisy machine where throughput does not.
  *
- * <p>Usage: {@code LoadComparison OURS PEER [ROUNDS [tenants]]}, both executables that take {@code -a}, {@code -p} and {@code -c}.
+ * <p>Usage: {@code LoadComparison OURS PEER [ROUNDS]}, both executables that take {@code -a}, {@code -p} and {@code -c}.
  */
 public final class LoadComparison {
     private static final int WARM_UP_ROUNDS = 2;
@@ -44,15 +44,14 @@ public final class LoadComparison {
             throw new IllegalArgumentException("Name two executables: ours, then the one to compare with");
         }
         int rounds = args.length > 2 ? Integer.parseInt(args[2]) : 3;
-        boolean ofTenants = args.length > 3 && args[3].equals("tenants");
         List<Server> servers = new ArrayList<>();
         try {
-            servers.add(start(args[0], ofTenants));
-            servers.add(start(args[1], ofTenants));
+            servers.add(start(args[0]));
+            servers.add(start(args[1]));
             System.out.printf(
                     "%-12s%14s%14s%8s%12s%12s%8s%n",
                     "scenario", "ours msg/s", "peer msg/s", "ratio", "ours ns", "peer ns", "ratio");
-            for (Load scenario : ofTenants ? TenantScenario.ALL : Scenario.ALL) {
+            for (TenantScenario scenario : TenantScenario.ALL) {
                 compare(scenario, servers, rounds);
             }
         } finally {
@@ -60,7 +59,7 @@ public final class LoadComparison {
         }
     }
 
-    private static Server start(String executable, boolean ofTenants) throws IOException, InterruptedException {
+    private static Server start(String executable) throws IOException, InterruptedException {
         int port;
         int webSocketPort;
         try (ServerSocket free = new ServerSocket(0);
@@ -69,12 +68,10 @@ public final class LoadComparison {
             webSocketPort = another.getLocalPort();
         }
         List<String> command = new ArrayList<>(List.of(executable, "-a", "127.0.0.1", "-p", String.valueOf(port)));
-        if (ofTenants) {
-            Path file = Files.createTempFile("tenants", ".conf");
-            file.toFile().deleteOnExit();
-            Files.writeString(file, String.format(Locale.ROOT, TenantScenario.CONFIGURATION, webSocketPort));
-            command.addAll(List.of("-c", file.toString()));
-        }
+        Path file = Files.createTempFile("tenants", ".conf");
+        file.toFile().deleteOnExit();
+        Files.writeString(file, String.format(Locale.ROOT, TenantScenario.CONFIGURATION, webSocketPort));
+        command.addAll(List.of("-c", file.toString()));
         Process process = new ProcessBuilder(command)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -93,7 +90,7 @@ public final class LoadComparison {
         throw new IOException("No answer from " + executable + " on port " + port);
     }
 
-    private static void compare(Load scenario, List<Server> servers, int rounds) throws IOException {
+    private static void compare(TenantScenario scenario, List<Server> servers, int rounds) throws IOException {
         List<List<Result>> results = List.of(new ArrayList<>(), new ArrayList<>());
         for (int round = 0; round < WARM_UP_ROUNDS + rounds; round++) {
             for (int i = 0; i < servers.size(); i++) {
@@ -119,7 +116,7 @@ public final class LoadComparison {
                 costs[1] / costs[0]);
     }
 
-    private static Result measure(Load scenario, Server server) throws IOException {
+    private static Result measure(TenantScenario scenario, Server server) throws IOException {
 
         long cpuBefore = server.cpuNanos();
         long wallNanos = scenario.run(server.port(), server.webSocketPort());

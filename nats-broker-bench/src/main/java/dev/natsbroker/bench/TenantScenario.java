@@ -10,8 +10,7 @@ import java.util.List;
  * @param receiver the user that subscribes
  * @param isRequest whether each message is answered; both count as one
  */
-record TenantScenario(String name, String sender, String receiver, boolean isRequest, boolean isWebSocket)
-        implements Load {
+record TenantScenario(String name, String sender, String receiver, boolean isRequest, boolean isWebSocket) {
     /** The configuration that they need, with a place for the port of WebSocket. */
     static final String CONFIGURATION = """
         websocket { listen: "127.0.0.1:%d", no_tls: true }
@@ -33,13 +32,11 @@ record TenantScenario(String name, String sender, String receiver, boolean isReq
 
     private static final String BODY = " 128\r\n" + "x".repeat(128) + "\r\n";
 
-    @Override
-    public long counted() {
+    long counted() {
         return isRequest ? 1 << 19 : 1 << 21;
     }
 
-    @Override
-    public long run(int port, int webSocketPort) throws IOException {
+    long run(int port, int webSocketPort) throws IOException {
         int used = isWebSocket ? webSocketPort : port;
         int count = isRequest ? 128 : 2048;
         String wanted = isRequest ? "help.x" : sender.equals(receiver) ? "news.x" : "a.news.x";

@@ -1,0 +1,149 @@
+"""Measures this server beside another one, as single servers or as clusters of three.
+
+Both sides run at once, and each is idle while the other is measured. A scenario runs once unmeasured on each, then in turn; the figures are
+medians. `ns` is the processor time of all servers of a side for one message. A ratio above 1 means that ours does more.
+"""
+import argparse
+import statistics
+import sys
+from typing import NamedTuple, Optional
+
+from servers import HOST, Failure, LoadGenerator, Workspace, add_selection, free_ports, page, selected, wait_until
+
+
+class Scenario(NamedTuple):
+    messages: int
+    arguments: str  # of natsload; {second} is the port of the second server
+    reads: Optional[str] = None  # the scenario that fills its stream
+
+
+SINGLE = {
+    "pub16": Scenario(5_000_000, "pub --size 16"),
+    "pub128": Scenario(4_000_000, "pub --size 128"),
+    "pubsub128": Scenario(2_000_000, "pubsub --size 128"),
+    "pubsub4k": Scenario(200_000, "pubsub --size 4096"),
+    "fanout10": Scenario(300_000, "pubsub --subs 10 --size 128"),
+    "manypubs": Scenario(1_000_000, "pubsub --pubs 8 --subs 2 --size 128"),
+    "queue4": Scenario(1_000_000, "queue --subs 4 --size 128"),
+    "request1": Scenario(30_000, "req --window 1 --size 16"),
+    "request128": Scenario(300_000, "req --window 128 --size 16"),
+    "jsfile": Scenario(400_000, "jspub --window 512 --size 128"),
+    "jsfile1k": Scenario(200_000, "jspub --window 512 --size 1024"),
+    "jspull": Scenario(200_000, "jspull", reads="jsfile1k"),
+    "jsdedupe": Scenario(200_000, "jspub --window 512 --size 128 --dedupe"),
+    "jsmem": Scenario(400_000, "jspub --window 512 --size 128 --storage memory"),
+    "jssync1": Scenario(10_000, "jspub --window 1 --size 128"),
+    "kvput": Scenario(200_000, "jspub --window 256 --size 128 --subjects {keys}"),
+    "kvget": Scenario(200_000, "jsget --window 64 --subjects {keys}", reads="kvput"),
+}
+CLUSTER = {
+    "route16": Scenario(2_000_000, "pubsub --size 16 --subport {second}"),
+    "route128": Scenario(1_000_000, "pubsub --size 128 --subport {second}"),
+    "route4k": Scenario(100_000, "pubsub --size 4096 --subport {second}"),
+    "routefan10": Scenario(100_000, "pubsub --subs 10 --size 128 --subport {second}"),
+    "routequeue4": Scenario(500_000, "queue --subs 4 --size 128 --subport {second}"),
+    "routereq1": Scenario(10_000, "req --window 1 --size 16 --subport {second}"),
+    "routereq128": Scenario(200_000, "req --window 128 --size 16 --subport {second}"),
+    "r3file": Scenario(100_000, "jspub --window 512 --size 128 --replicas 3"),
+    "r3file1k": Scenario(50_000, "jspub --window 512 --size 1024 --replicas 3"),
+    "r3pull": Scenario(50_000, "jspull", reads="r3file1k"),
+    "r3mem": Scenario(100_000, "jspub --window 512 --size 128 --storage memory --replicas 3"),
+    "r3sync1": Scenario(2_000, "jspub --window 1 --size 128 --replicas 3"),
+}
+KEYS = 10_000
+CLUSTER_SIZE = 3
+MEMBER = """
+server_name: {side}{number}
+http: "{host}:{http}"
+jetstream {{ store_dir: "{store}"{sync} }}
+cluster {{ name: {side}, listen: "{host}:{route}", routes: [{routes}] }}
+"""
+COLUMNS = "{:<12}{:>12}{:>12}{:>7}{:>11}{:>11}{:>7}{:>20}{:>20}"
+
+
+def start_single(workspace, executable, side, sync):
+    configuration = f"jetstream {{ {sync} }}" if sync else None
+    server = workspace.server(executable, "-js", "-sd", workspace.new_folder(), configuration=configuration)
+    server.start()
+    return [server]
+
+
+def start_cluster(workspace, executable, side, sync):
+    ports = free_ports(2 * CLUSTER_SIZE)
+    monitors, listeners = ports[:CLUSTER_SIZE], ports[CLUSTER_SIZE:]
+    routes = ", ".join(f'"nats-route://{HOST}:{port}"' for port in listeners)
+    servers = []
+    for number, (http, route) in enumerate(zip(monitors, listeners)):
+        text = MEMBER.format(side=side, number=number, host=HOST, http=http, route=route, routes=routes,
+                             store=workspace.new_folder(), sync=sync and ", " + sync)
+        servers.append(workspace.server(executable, configuration=text))
+        servers[-1].start()
+    wait_until(f"routes and a JetStream leader of {executable}", lambda: all(map(has_joined, monitors)), pause=0.1)
+    return servers
+
+
+def has_joined(monitor):
+    peers = {route["remote_id"] for route in page(monitor, "/routez").get("routes") or []}
+    return (len(peers) == CLUSTER_SIZE - 1
+            and page(monitor, "/jsz").get("meta_cluster", {}).get("leader")
+            and page(monitor, "/healthz").get("status") == "ok")
+
+
+def run(generator, servers, scenario, scale):
+    messages = max(16, int(scenario.messages * scale))
+    arguments = scenario.arguments.format(second=servers[1 % len(servers)].port, keys=max(2, int(KEYS * min(scale, 1))))
+    return generator.run(servers, f"{arguments} --msgs {messages} --seconds 60")
+
+
+def measure(generator, sides, scenario, options):
+    """The results of each side, without those of the first round."""
+    rounds = [[run(generator, side, scenario, options.scale) for side in sides] for _ in range(1 + options.rounds)]
+    return list(zip(*rounds[1:]))
+
+
+def print_row(name, results):
+    def medians(key):
+        return [statistics.median(result.get(key, 0) for result in side) for side in results]
+
+    def ratio(dividend, divisor):
+        return f"{dividend / divisor:.2f}" if dividend and divisor else "-"
+
+    def latencies(key):
+        return "{:,.0f} / {:,.0f}".format(*medians(key)) if key in results[0][0] else "-"
+
+    rate, peer_rate = medians("msgs_per_sec")
+    cost, peer_cost = medians("server_ns_per_msg")
+    print(COLUMNS.format(name, f"{rate:,.0f}", f"{peer_rate:,.0f}", ratio(rate, peer_rate), f"{cost:,.0f}", f"{peer_cost:,.0f}",
+                         ratio(peer_cost, cost), latencies("p50_us"), latencies("p99_us")), flush=True)
+
+
+def main():
+    kind, ours, *arguments = sys.argv[1:]
+    scenarios, start = {"load": (SINGLE, start_single), "cluster": (CLUSTER, start_cluster)}[kind]
+    parser = argparse.ArgumentParser(prog=f"run.sh {kind}", description=__doc__)
+    parser.add_argument("peer", help="the executable to compare with")
+    parser.add_argument("rounds", type=int, nargs="?", default=3)
+    parser.add_argument("--sync-always", action="store_true", help="sync_interval: always on both sides")
+    add_selection(parser)
+    options = parser.parse_args(arguments)
+    names = selected(parser, options, scenarios)
+    sync = "sync_interval: always" if options.sync_always else ""
+
+    with Workspace() as workspace:
+        generator = LoadGenerator(workspace.folder)
+        sides = [start(workspace, ours, "ours", sync), start(workspace, options.peer, "peer", sync)]
+        print(COLUMNS.format("scenario", "ours msg/s", "peer msg/s", "ratio", "ours ns", "peer ns", "ratio",
+                             "p50 us, ours / peer", "p99 us, ours / peer"))
+        for previous, name in zip([None] + names, names):
+            scenario = scenarios[name]
+            if scenario.reads not in (None, previous):
+                for side in sides:
+                    run(generator, side, scenarios[scenario.reads], options.scale)
+            print_row(name, measure(generator, sides, scenario, options))
+
+
+if __name__ == "__main__":
+    try:
+        main()
+    except (Failure, OSError) as problem:
+        sys.exit(f"compare: {problem}")

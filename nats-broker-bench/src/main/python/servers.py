@@ -1,0 +1,162 @@
+"""Server processes on the loopback interface, a small client, and the load generator. Linux only: the figures come from /proc."""
+import contextlib
+import json
+import os
+import shutil
+import socket
+import subprocess
+import tempfile
+import time
+import urllib.request
+from pathlib import Path
+
+HOST = "127.0.0.1"
+TIMEOUT_SECONDS = 300
+HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+
+
+class Failure(Exception):
+    """A measurement that gave no figure."""
+
+
+def free_ports(count):
+    with contextlib.ExitStack() as held:
+        return [held.enter_context(socket.create_server((HOST, 0))).getsockname()[1] for _ in range(count)]
+
+
+def wait_until(what, condition, pause=0.005):
+    deadline = time.monotonic() + TIMEOUT_SECONDS
+    while not condition():
+        if time.monotonic() > deadline:
+            raise Failure(f"timeout after {TIMEOUT_SECONDS} s while waiting for {what}")
+        time.sleep(pause)
+
+
+def page(port, path):
+    """A monitoring page; empty while there is none."""
+    try:
+        with HTTP.open(f"http://{HOST}:{port}{path}", timeout=TIMEOUT_SECONDS) as response:
+            return json.load(response)
+    except OSError:
+        return {}
+
+
+class Server:
+    """One process. A launcher has to become the server by exec, since its pid is measured."""
+
+    def __init__(self, executable, folder, flags):
+        self.port = free_ports(1)[0]
+        self.command = [executable, "-a", HOST, "-p", str(self.port), *flags]
+        self.log = folder / f"{self.port}.log"
+        self.process = None
+
+    def start(self):
+        """Returns the seconds from exec to INFO."""
+        begin = time.monotonic()
+        with open(self.log, "a") as log:
+            self.process = subprocess.Popen(self.command, stdout=log, stderr=subprocess.STDOUT)
+        wait_until(f"INFO from {self.command[0]}", self._greets)
+        return time.monotonic() - begin
+
+    def _greets(self):
+        if self.process.poll() is not None:
+            raise Failure(f"{' '.join(self.command)} ended with {self.process.returncode}:\n{self.log.read_text()[-2000:]}")
+        try:
+            with socket.create_connection((HOST, self.port), TIMEOUT_SECONDS) as connection:
+                return connection.recv(4) == b"INFO"
+        except OSError:
+            return False
+
+    def kill(self):
+        if self.process:
+            self.process.kill()
+            self.process.wait()
+
+    def cpu_seconds(self):
+        fields = Path(f"/proc/{self.process.pid}/stat").read_text().rsplit(")", 1)[1].split()
+        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+    def resident_mib(self):
+        lines = Path(f"/proc/{self.process.pid}/status").read_text().splitlines()
+        return next(int(line.split()[1]) for line in lines if line.startswith("VmRSS")) / 1024
+
+
+class Workspace(contextlib.ExitStack):
+    """A temporary folder, and servers that are killed before it is removed."""
+
+    def __init__(self):
+        super().__init__()
+        self.folder = Path(tempfile.mkdtemp(prefix="nats-bench-"))
+        self.callback(shutil.rmtree, self.folder, ignore_errors=True)
+
+    def new_folder(self):
+        return tempfile.mkdtemp(dir=self.folder)
+
+    def server(self, executable, *flags, configuration=None):
+        """A server that has not been started."""
+        if configuration is not None:
+            file = Path(self.new_folder()) / "nats.conf"
+            file.write_text(configuration)
+            flags += ("-c", str(file))
+        server = Server(executable, self.folder, flags)
+        self.callback(server.kill)
+        return server
+
+
+class Client:
+    def __init__(self, server):
+        self.socket = socket.create_connection((HOST, server.port), TIMEOUT_SECONDS)
+        self.input = self.socket.makefile("rb")
+        self.send(b'CONNECT {"verbose":false}\r\nSUB _INBOX.bench 0\r\n')
+
+    def send(self, commands):
+        """Returns when the server has processed them."""
+        self.socket.sendall(commands + b"PING\r\n")
+        self._read_until(b"PONG")
+
+    def request(self, subject):
+        self.socket.sendall(f"PUB {subject} _INBOX.bench 0\r\n\r\n".encode())
+        size = int(self._read_until(b"MSG ").split()[-1])
+        return json.loads(self.input.read(size + 2))
+
+    def _read_until(self, start):
+        while not (line := self.input.readline()).startswith(start):
+            if not line or line.startswith(b"-ERR"):
+                raise Failure(f"the server has closed the connection: {line.decode().strip()}")
+            if line.startswith(b"PING"):
+                self.socket.sendall(b"PONG\r\n")
+        return line
+
+
+class LoadGenerator:
+    """natsload, compiled into a folder."""
+
+    def __init__(self, folder):
+        if not shutil.which("cc"):
+            raise Failure("the load generator needs a C compiler: install gcc or clang")
+        self.program = folder / "natsload"
+        subprocess.run(["cc", "-O2", "-o", self.program, Path(__file__).parent.parent / "c" / "natsload.c"], check=True)
+
+    def run(self, servers, arguments):
+        """Loads the first server, and counts the processor time of all."""
+        pids = ",".join(str(server.process.pid) for server in servers)
+        command = [self.program, *arguments.split(), "--port", str(servers[0].port), "--pid", pids]
+        done = subprocess.run(command, capture_output=True, text=True, timeout=2 * TIMEOUT_SECONDS)
+        if done.returncode != 0:
+            raise Failure(f"natsload {arguments} on {servers[0].command[0]}: {(done.stderr or done.stdout).strip()}")
+        return json.loads(done.stdout)
+
+
+def add_selection(parser):
+    parser.add_argument("--only", metavar="NAME,NAME", help="these scenarios only")
+    parser.add_argument("--scale", type=float, default=1.0, help="factor for the size of each scenario; figures are comparable only at 1")
+
+
+def selected(parser, options, scenarios):
+    names = options.only.split(",") if options.only else list(scenarios)
+    for name in names:
+        if name not in scenarios:
+            parser.error(f"there is no scenario {name}; choose from {', '.join(scenarios)}")
+    if options.scale <= 0 or options.rounds < 1:
+        parser.error(f"the scale ({options.scale}) and the rounds ({options.rounds}) must be above 0")
+    return names
