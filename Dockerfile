@@ -6,7 +6,7 @@ ARG BASE_IMAGE=debian:stable-slim
 FROM ${BUILD_IMAGE} AS build
 WORKDIR /source
 COPY . .
-RUN mvn -B -ntp -DskipTests -Dexecutable.phase=none -P 'archive,!analysis' -pl nats-broker-app -am package \
+RUN mvn -B -ntp -DskipTests -Dmaven.test.skip=true -Dexecutable.phase=none -P 'archive,!analysis' -pl nats-broker-app -am package \
  && nats-broker-app/src/assembly/with-runtime \
  && mv nats-broker-app/target/with-runtime/nats-server-* /nats-server
 

@@ -16,10 +16,17 @@ public final class SignalCommand {
     private static final Pattern APPLICATION_JAR = Pattern.compile("(.*/)?nats-broker-app-[^/]*\\.jar");
 
     private final String mainClass;
+    private final boolean hasSignals;
 
     /** @param mainClass the class that a server process which was not started from a jar is started with */
     public SignalCommand(String mainClass) {
+        this(mainClass, ProcessHandle.current().supportsNormalTermination());
+    }
+
+    /** @param hasSignals false on Windows, where a process can only be killed */
+    SignalCommand(String mainClass, boolean hasSignals) {
         this.mainClass = mainClass;
+        this.hasSignals = hasSignals;
     }
 
     /**
@@ -32,6 +39,10 @@ public final class SignalCommand {
         int equals = argument.indexOf('=');
         String command = equals < 0 ? argument : argument.substring(0, equals);
         String target = equals < 0 ? "" : argument.substring(equals + 1);
+        if (!hasSignals) {
+            return "cannot send the signal \"" + command + "\": this system has no POSIX signals. Stop the server with"
+                    + " Ctrl-C or taskkill /F /PID <pid>; reload it by a request to $SYS.REQ.SERVER.<id>.RELOAD";
+        }
         try {
             long pid = target.isEmpty() ? onlyServer() : pidOf(target);
             Optional<ProcessSignal> signal = ProcessSignal.ofCommand(command);

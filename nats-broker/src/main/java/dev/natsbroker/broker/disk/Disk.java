@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. What a method has done survives a loss of power only after {@link DiskFile#force} (content) and
  * {@link #syncDirectory} (names).
+ *
+ * <p>For the sake of Windows, callers close a file before they replace or delete it, or rename a directory above it.
  */
 public interface Disk {
     /** {@link #read} leaves out what no array can hold. */

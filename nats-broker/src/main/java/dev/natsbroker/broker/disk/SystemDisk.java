@@ -19,12 +19,15 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The file system of the process. */
 final class SystemDisk implements Disk {
     static final SystemDisk INSTANCE = new SystemDisk();
-    private static final boolean WINDOWS = File.separatorChar == '\\';
+    /** EINVAL and ENOTSUP, which the JDK tells by their text only. In another language the sync counts as failed. */
+    private static final Set<String> NO_DIRECTORY_SYNC = Set.of("Invalid argument", "Operation not supported");
+
     /** By its name: not every JVM has the module that it is in. */
     private static final Optional<OpenOption> DIRECT = optionOf("com.sun.nio.file.ExtendedOpenOption", "DIRECT");
 
@@ -170,8 +173,8 @@ final class SystemDisk implements Disk {
 
     @Override
     public void syncDirectory(Path directory) throws IOException {
-        if (WINDOWS) {
-            // Its directories cannot be opened as files; NTFS keeps a journal of their changes itself.
+        if (!directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            // The directories of Windows cannot be opened as files; NTFS keeps a journal of their changes itself.
             return;
         }
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
@@ -183,6 +186,9 @@ final class SystemDisk implements Disk {
         try {
             channel.force(true);
         } catch (IOException e) {
+            if (NO_DIRECTORY_SYNC.contains(String.valueOf(e.getMessage()))) {
+                return; // some shared folders and network file systems have no such call, so nothing has failed
+            }
             throw LostWritesException.of(directory, e, NoRoom.isCauseOfLoss(e, directory));
         }
     }

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ClusterOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
+import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
 import dev.natsbroker.broker.runtime.Await;
@@ -37,13 +38,19 @@ final class ReplicatedCluster implements AutoCloseable {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private final Path folder;
+    private final Disk disk;
     private final Map<String, NatsBroker> running = new TreeMap<>();
     private final List<Connection> connections = new ArrayList<>();
     private final Queue<String> log = new ConcurrentLinkedQueue<>();
     private Duration electionTimeout = Duration.ofSeconds(1);
 
     ReplicatedCluster(Path folder) {
+        this(folder, Disk.system());
+    }
+
+    ReplicatedCluster(Path folder, Disk disk) {
         this.folder = folder;
+        this.disk = disk;
     }
 
     static ReplicatedCluster of(Path folder, int count) {
@@ -101,6 +108,7 @@ final class ReplicatedCluster implements AutoCloseable {
                 .options();
         NatsBroker server = NatsBroker.builder()
                 .options(options)
+                .disk(disk)
                 .electionTimeout(electionTimeout)
                 .log(new Lines(name))
                 .start();

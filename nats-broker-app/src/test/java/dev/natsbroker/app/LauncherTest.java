@@ -1,0 +1,166 @@
+package dev.natsbroker.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The script {@code nats-server} in a checkout, with scripts in place of Java and Maven. */
+@DisabledOnOs(OS.WINDOWS)
+class LauncherTest {
+    private static final String TRIM = "-XX:TrimNativeHeapInterval";
+    private static final String LIB = "nats-broker-app/target/server/lib";
+    private static final String MAKE_JAR = "mkdir -p " + LIB + " && : >" + LIB + "/nats-broker-app-thin.jar\n";
+
+    /** Notes each call, refuses the option in {@code refused}, writes the cache that is asked for, and prints how it was started. */
+    private static final String JAVA = """
+            echo "$*" >>calls
+            for argument in "$@"; do
+              [ -f refused ] && [ "$argument" = "$(cat refused)" ] && exit 1
+              case $argument in -XX:AOTCacheOutput=* | -XX:ArchiveClassesAtExit=*) echo cache >"${argument#*=}" ;; esac
+            done
+            echo "started with signal $_JAVA_SR_SIGNUM: $*"
+            """;
+
+    @TempDir
+    Path root;
+
+    private record Run(int status, String output) {}
+
+    @BeforeEach
+    void makeCheckout() throws IOException {
+        Files.copy(Path.of("../nats-server"), root.resolve("nats-server"));
+        Files.createFile(root.resolve("pom.xml"));
+        script("jdk/bin/java", JAVA);
+        script("jdk/bin/javac", "");
+        script("jdk/bin/mvn", MAKE_JAR);
+        javaIs("25.0.1", "Linux", "gnu");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "17.0.15, Linux, gnu, false, 63",
+        "21, Linux, gnu, false, 63",
+        "21.0.2, Linux, gnu, false, 63",
+        "21.0.3, Linux, gnu, true, 63",
+        "21.0.10, Linux, gnu, true, 63",
+        "25, Linux, musl, false, 63",
+        "25, Darwin, default, false, 24"
+    })
+    void shouldFitAKnownJavaWithoutAskingIt(String version, String system, String libc, boolean trims, int signal)
+            throws Exception {
+        javaIs(version, system, libc);
+        alreadyBuilt();
+
+        String output = launch().output();
+
+        assertThat(output).startsWith("started with signal " + signal + ":");
+        assertThat(output.contains(TRIM)).isEqualTo(trims);
+        assertThat(calls()).hasSize(1);
+    }
+
+    @Test
+    void shouldLeaveOutWhatAnUnknownJavaRefuses() throws Exception {
+        javaIs("99", "Linux", "gnu");
+        Files.writeString(root.resolve("refused"), "--sun-misc-unsafe-memory-access=allow");
+        alreadyBuilt();
+
+        assertThat(launch().output()).contains("started", TRIM).doesNotContain("unsafe-memory-access");
+    }
+
+    @Test
+    void shouldNotAskAnUnknownJavaThatHasMadeACache() throws Exception {
+        javaIs("99", "Linux", "gnu");
+        launch();
+        Files.delete(root.resolve("calls"));
+
+        assertThat(launch().output()).contains("-XX:AOTCache=");
+        assertThat(calls()).hasSize(1);
+    }
+
+    @Test
+    void shouldTellTheStepsOfTheFirstStartAndMakeOneCache() throws Exception {
+        script("jdk/bin/mvn", """
+                echo '[WARNING] of no interest'
+                echo '[INFO] Building NATS broker engine 0.3.0-SNAPSHOT          [2/5]'
+                echo '[INFO] Building jar: /a/b.jar'
+                """ + MAKE_JAR);
+
+        List<String> lines = launch("-m", "8222").output().lines().toList();
+
+        assertThat(lines)
+                .hasSize(4)
+                .startsWith(
+                        "nats-server: building the application, once",
+                        "nats-server:   [2/5] NATS broker engine",
+                        "nats-server: making the start cache (full)");
+        assertThat(lines.get(3)).contains("/cache/full-").endsWith("-m 8222");
+        assertThat(launch().output()).as("a server of another kind").contains("/cache/full-");
+    }
+
+    @Test
+    void shouldShowWhyTheBuildFailed() throws Exception {
+        script("jdk/bin/mvn", "echo '[INFO] noise'; echo '[WARNING] a lint'; echo '[ERROR] a cause'; exit 1");
+
+        Run run = launch();
+
+        assertThat(run.status()).isEqualTo(1);
+        assertThat(run.output()).contains("a lint", "a cause", "build.log").doesNotContain("noise", "started");
+    }
+
+    @Test
+    void shouldStartWhenTheFirstCacheCannotBeMade() throws Exception {
+        Files.writeString(root.resolve("refused"), "-Dnatsbroker.training=core");
+
+        assertThat(launch().output()).contains("going on without a cache", "started");
+    }
+
+    private void javaIs(String version, String system, String libc) throws IOException {
+        Files.write(
+                root.resolve("jdk/release"),
+                List.of("JAVA_VERSION=\"" + version + '"', "LIBC=\"" + libc + '"', "OS_NAME=\"" + system + '"'));
+    }
+
+    private void alreadyBuilt() throws IOException {
+        Files.createFile(Files.createDirectories(root.resolve(LIB)).resolve("nats-broker-app-thin.jar"));
+    }
+
+    private void script(String name, String body) throws IOException {
+        Path file = root.resolve(name);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, "#!/bin/sh\n" + body);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    private List<String> calls() throws IOException {
+        return Files.readAllLines(root.resolve("calls"));
+    }
+
+    private Run launch(String... flags) throws IOException, InterruptedException {
+        List<String> command =
+                new ArrayList<>(List.of("sh", root.resolve("nats-server").toString()));
+        command.addAll(List.of(flags));
+        ProcessBuilder builder =
+                new ProcessBuilder(command).directory(root.toFile()).redirectErrorStream(true);
+        Map<String, String> environment = builder.environment();
+        environment.clear();
+        environment.put("JAVA_HOME", root.resolve("jdk").toString());
+        environment.put("PATH", root.resolve("jdk/bin") + ":" + System.getenv("PATH"));
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new Run(process.waitFor(), output);
+    }
+}

@@ -1,0 +1,151 @@
+package dev.natsbroker.broker.disk;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
+
+/**
+ * A disk without what Windows lacks: it has no direct I/O and no boot id, and refuses to replace or delete an open file and to rename a
+ * folder with one. An open file itself can be renamed, as Windows allows for the files of a {@code FileChannel}. Thread-safe.
+ */
+public final class RestrictedDisk implements Disk {
+    private final Disk disk;
+    private final Set<OpenFile> openFiles = ConcurrentHashMap.newKeySet();
+    private final Queue<IOException> refusals = new ConcurrentLinkedQueue<>();
+
+    /** Puts the restrictions on {@code disk}. */
+    public RestrictedDisk(Disk disk) {
+        this.disk = disk;
+    }
+
+    /** All that was refused, also where the caller has carried on. */
+    public List<IOException> refusals() {
+        return List.copyOf(refusals);
+    }
+
+    /** The files that are open now. */
+    public List<Path> openFiles() {
+        return openFiles.stream().map(file -> file.path).toList();
+    }
+
+    @Override
+    public DiskFile open(Path path) throws IOException {
+        return track(path, disk.open(path));
+    }
+
+    @Override
+    public DiskFile openExisting(Path path) throws IOException {
+        return track(path, disk.openExisting(path));
+    }
+
+    private DiskFile track(Path path, DiskFile file) {
+        OpenFile open = new OpenFile(path, file);
+        openFiles.add(open);
+        return open;
+    }
+
+    @Override
+    public void move(Path from, Path to) throws IOException {
+        refuseIfOpen("replace", to, to::equals);
+        refuseIfOpen("rename", from, open -> open.startsWith(from) && !open.equals(from));
+        disk.move(from, to);
+        openFiles.stream().filter(file -> file.path.equals(from)).forEach(file -> file.path = to);
+    }
+
+    @Override
+    public void delete(Path path) throws IOException {
+        refuseIfOpen("delete", path, path::equals);
+        disk.delete(path);
+    }
+
+    private void refuseIfOpen(String action, Path path, Predicate<Path> isInTheWay) throws IOException {
+        for (OpenFile file : openFiles) {
+            if (isInTheWay.test(file.path)) {
+                IOException refusal = new AccessDeniedException(
+                        path.toString(), null, "cannot " + action + " it while " + file.path + " is open");
+                refusal.initCause(file.opening);
+                refusals.add(refusal);
+                throw refusal;
+            }
+        }
+    }
+
+    @Override
+    public boolean exists(Path path) {
+        return disk.exists(path);
+    }
+
+    @Override
+    public boolean isDirectory(Path path) {
+        return disk.isDirectory(path);
+    }
+
+    @Override
+    public List<Path> list(Path directory) throws IOException {
+        return disk.list(directory);
+    }
+
+    @Override
+    public void createDirectories(Path directory) throws IOException {
+        disk.createDirectories(directory);
+    }
+
+    @Override
+    public void syncDirectory(Path directory) {
+        // What the system's disk does where a folder cannot be synced.
+    }
+
+    @Override
+    public long usableBytes(Path path) throws IOException {
+        return disk.usableBytes(path);
+    }
+
+    private final class OpenFile implements DiskFile {
+        private final DiskFile file;
+        private final Throwable opening = new Throwable("opened here");
+        private volatile Path path;
+
+        OpenFile(Path path, DiskFile file) {
+            this.path = path;
+            this.file = file;
+        }
+
+        @Override
+        public int read(ByteBuffer target, long position) throws IOException {
+            return file.read(target, position);
+        }
+
+        @Override
+        public void write(ByteBuffer source, long position) throws IOException {
+            file.write(source, position);
+        }
+
+        @Override
+        public long size() throws IOException {
+            return file.size();
+        }
+
+        @Override
+        public void truncate(long size) throws IOException {
+            file.truncate(size);
+        }
+
+        @Override
+        public void force() throws IOException {
+            file.force();
+        }
+
+        @Override
+        public void close() throws IOException {
+            file.close();
+            openFiles.remove(this);
+        }
+    }
+}
