@@ -3,6 +3,11 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
@@ -15,10 +20,10 @@ import org.springframework.asm.MethodVisitor;
 import org.springframework.asm.Opcodes;
 
 /**
- * Writes what programs can use of a released jar: its classes without code and without private members. The build compares later versions
- * with it.
+ * Writes what programs can use of a released jar: its public types without code and without private members. The build compares later
+ * versions with it.
  *
- * <p>{@code java -cp spring-core.jar .ci/ApiJar.java released.jar module/src/api/released.jar}
+ * <p>{@code java -cp spring-core.jar .ci/ApiJar.java released.jar MODULE/src/api/MODULE-VERSION.jar}
  */
 final class ApiJar {
 
@@ -26,20 +31,35 @@ final class ApiJar {
         try (JarFile released = new JarFile(arguments[0]);
                 OutputStream file = Files.newOutputStream(Path.of(arguments[1]));
                 ZipOutputStream api = new ZipOutputStream(file)) {
-            for (JarEntry entry : released.stream().filter(e -> e.getName().endsWith(".class")).toList()) {
-                ZipEntry copy = new ZipEntry(entry.getName());
+            for (ClassReader type : usableTypes(released)) {
+                ZipEntry copy = new ZipEntry(type.getClassName() + ".class");
                 copy.setTime(0);
                 api.putNextEntry(copy);
-                try (InputStream type = released.getInputStream(entry)) {
-                    api.write(withoutCode(type));
-                }
+                api.write(withoutCode(type));
             }
         }
     }
 
-    private static byte[] withoutCode(InputStream type) throws IOException {
+    /** The public types, and those that others inherit from. */
+    private static List<ClassReader> usableTypes(JarFile released) throws IOException {
+        List<ClassReader> types = new ArrayList<>();
+        Set<String> inherited = new HashSet<>();
+        for (JarEntry entry : released.stream().filter(e -> e.getName().endsWith(".class")).toList()) {
+            try (InputStream bytes = released.getInputStream(entry)) {
+                ClassReader type = new ClassReader(bytes);
+                types.add(type);
+                inherited.add(type.getSuperName());
+                inherited.addAll(List.of(type.getInterfaces()));
+            }
+        }
+        types.removeIf(type -> (type.getAccess() & Opcodes.ACC_PUBLIC) == 0 && !inherited.contains(type.getClassName()));
+        types.sort(Comparator.comparing(ClassReader::getClassName));
+        return types;
+    }
+
+    private static byte[] withoutCode(ClassReader type) {
         ClassWriter writer = new ClassWriter(0);
-        new ClassReader(type).accept(new UsableMembers(writer), ClassReader.SKIP_CODE | ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+        type.accept(new UsableMembers(writer), ClassReader.SKIP_CODE | ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
         return writer.toByteArray();
     }
 

@@ -7,15 +7,17 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** An application that was configured for version 0.1.0 starts with this one: a property may be deprecated, but does not vanish. */
+/** An application that was configured for a released version starts with this one: a property may be deprecated, but does not vanish. */
 class ReleasedPropertiesTest {
 
-    @Test
-    void shouldKnowTheReleasedProperties() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"0.1.0", "0.2.0"})
+    void shouldKnowTheReleasedProperties(String release) throws IOException {
         JsonNode properties = JsonMapper.shared()
                 .readTree(resource("/META-INF/spring-configuration-metadata.json"))
                 .path("properties");
@@ -25,7 +27,8 @@ class ReleasedPropertiesTest {
                 .map(property -> property.path("name").asString())
                 .toList();
 
-        assertThat(known).containsAll(resource("/properties-0.1.0.txt").lines().toList());
+        assertThat(known)
+                .containsAll(resource("/properties-" + release + ".txt").lines().toList());
     }
 
     private static String resource(String name) throws IOException {
