@@ -1,0 +1,155 @@
+package dev.natsbroker.broker.release;
+
+import static dev.natsbroker.broker.release.StoreContents.TIMEOUT;
+import static dev.natsbroker.broker.release.StoreContents.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.broker.NatsBroker;
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.ConfigLoader;
+import dev.natsbroker.broker.config.MappingCheck;
+import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
+import dev.natsbroker.broker.runtime.ServerLog;
+import io.nats.client.Connection;
+import io.nats.client.Message;
+import io.nats.client.Subscription;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Stores that released servers have left, stopped or killed, open whole. {@link StoreRecorder} made them. */
+class ReleasedStoresTest {
+    private final List<NatsBroker> servers = new ArrayList<>();
+    private final Queue<String> errors = new ConcurrentLinkedQueue<>();
+
+    @TempDir
+    Path folder;
+
+    @AfterEach
+    void stop() {
+        servers.forEach(NatsBroker::stop);
+        servers.clear();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.2.0/single-stopped.zip", "0.2.0/single-killed.zip"})
+    void shouldOpenTheStoreOfASingleServer(String store) throws Exception {
+        openAndContinue(store, 1);
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(strings = {"0.2.0/cluster-stopped.zip", "0.2.0/cluster-killed.zip"})
+    void shouldOpenTheStoresOfACluster(String store) throws Exception {
+        openAndContinue(store, 3);
+    }
+
+    private void openAndContinue(String store, int count) throws Exception {
+        unzip(store);
+        List<String> changed;
+        try (StoreContents client = start(count)) {
+            assertThat(client.describe()).isEqualTo(Files.readAllLines(folder.resolve(StoreRecorder.CONTENTS)));
+            assertThatWorkContinues(client);
+            changed = client.describe();
+        }
+        assertThat(errors).isEmpty();
+
+        stop();
+
+        try (StoreContents client = start(count)) {
+            assertThat(client.describe()).isEqualTo(changed);
+        }
+    }
+
+    private static void assertThatWorkContinues(StoreContents client) throws Exception {
+        Connection connection = client.connection();
+        byte[] stored = connection.request("orders.1", new byte[1], TIMEOUT).getData();
+        assertThat(GoJson.tree(stored).path("seq").asLong()).isEqualTo(41);
+
+        // A rejected message comes again only if it was pending.
+        for (long sequence : List.of(3L, 8L, 13L, 18L)) {
+            String subject = "$JS.ACK.ORDERS.all.1." + sequence + '.' + (sequence - 1) + ".0.0";
+            assertThat(connection.request(subject, "-NAK".getBytes(UTF_8), TIMEOUT))
+                    .isNotNull();
+        }
+        Subscription inbox = connection.subscribe(connection.createInbox());
+        connection.publish("$JS.API.CONSUMER.MSG.NEXT.ORDERS.all", inbox.getSubject(), "5".getBytes(UTF_8));
+        for (long sequence : List.of(3L, 8L, 13L, 18L, 21L)) {
+            Message message = inbox.nextMessage(TIMEOUT);
+            assertThat(message.getData()).asString(UTF_8).isEqualTo("order " + sequence);
+            message.ackSync(TIMEOUT);
+        }
+    }
+
+    private StoreContents start(int count) throws Exception {
+        for (int i = 1; i <= count; i++) {
+            List<String> routes = servers.stream()
+                    .map(server -> String.valueOf(server.clusterUri()))
+                    .toList();
+            String text = StoreContents.configuration("S" + i, folder.resolve("S" + i), count > 1, routes);
+            BrokerOptions options = ConfigLoader.ofProcess(MappingCheck.NONE)
+                    .loadText(text, BrokerOptions.defaults())
+                    .options();
+            servers.add(NatsBroker.builder().options(options).log(new Errors()).start());
+        }
+        for (NatsBroker server : servers) {
+            eventually(() -> requireHealthy(server, count));
+        }
+        return StoreContents.at(servers.get(0).clientUri().toString());
+    }
+
+    private static NatsBroker requireHealthy(NatsBroker server, int count) throws IOException {
+        List<String> problems = JetStreamProblems.describe(server.view().jetStream());
+        int routes = count == 1 ? 0 : server.view().servers().routes(false).size();
+        if (!problems.isEmpty()
+                || routes != (count - 1) * (server.options().cluster().poolSize() + 1)) {
+            throw new IOException(
+                    server.view().serverName() + " has " + routes + " routes and the problems " + problems);
+        }
+        return server;
+    }
+
+    private void unzip(String resource) throws IOException {
+        try (ZipInputStream zip =
+                new ZipInputStream(Objects.requireNonNull(getClass().getResourceAsStream(resource)))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                if (entry.isDirectory()) {
+                    Files.createDirectories(folder.resolve(entry.getName()));
+                } else {
+                    Files.copy(zip, folder.resolve(entry.getName()));
+                }
+            }
+        }
+    }
+
+    /** Keeps errors, and the warnings of a replica that gives up its log: a copy from the others would hide that. */
+    private final class Errors implements ServerLog {
+        @Override
+        public boolean isEnabled(Level level) {
+            return level == Level.WARN || level == Level.ERROR || level == Level.FATAL;
+        }
+
+        @Override
+        public void write(Level level, String line) {
+            if (isEnabled(level)
+                    && (level != Level.WARN
+                            || line.matches(".*(damaged|cannot trust|old copy|has failed|waits for a copy).*"))) {
+                errors.add(line);
+            }
+        }
+    }
+}
