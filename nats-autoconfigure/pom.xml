@@ -186,14 +186,6 @@
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
-        <configuration>
-          <parameter>
-            <!-- Only Spring Boot calls their constructors; ReleasedPropertiesTest keeps the properties themselves. -->
-            <excludes>
-              <exclude>dev.natsbroker.autoconfigure.*Properties</exclude>
-            </excludes>
-          </parameter>
-        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

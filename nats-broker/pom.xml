@@ -66,6 +66,12 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
+    <!-- Says what is API and what is internal. Not optional: without it, compilers warn in the programs of users. -->
+    <dependency>
+      <groupId>org.apiguardian</groupId>
+      <artifactId>apiguardian-api</artifactId>
+      <version>1.1.2</version>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
@@ -103,26 +109,82 @@
         </excludes>
       </resource>
     </resources>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <configuration>
+            <!-- The same as for japicmp. -->
+            <sourceFileIncludes>
+              <sourceFileInclude>dev/natsbroker/broker/*.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/config/*.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/config/conf/*.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/disk/*.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/monitoring/meters/*.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/runtime/*.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/jetstream/info/ApiStats.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/monitoring/BrokerMeters.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/monitoring/BrokerView.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/monitoring/JetStreamProblems.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/monitoring/JetStreamView.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/monitoring/MonitoringPages.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/monitoring/MonitoringServer.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/monitoring/Page.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/monitoring/Pages.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/monitoring/ServersView.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/monitoring/jetstream/JetStreamProblems.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/monitoring/pages/MonitoringPages.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/transport/NamelessCertificates.java</sourceFileInclude>
+            </sourceFileIncludes>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
     <plugins>
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
         <configuration>
           <parameter>
-            <!-- What an application that embeds the engine names; the rest is public only for our own packages. -->
+            <!-- The packages and types that @API does not call internal; PublicApiTest compares. A package does not include those below it. -->
+            <includeExclusively>true</includeExclusively>
             <includes>
-              <include>dev.natsbroker.broker.NatsBroker</include>
-              <include>dev.natsbroker.broker.NatsBrokerBuilder</include>
-              <include>dev.natsbroker.broker.BrokerStartException</include>
+              <include>dev.natsbroker.broker</include>
               <include>dev.natsbroker.broker.config</include>
+              <include>dev.natsbroker.broker.config.conf</include>
+              <include>dev.natsbroker.broker.disk</include>
+              <include>dev.natsbroker.broker.monitoring.meters</include>
               <include>dev.natsbroker.broker.runtime</include>
+              <include>dev.natsbroker.broker.jetstream.info.ApiStats</include>
+              <include>dev.natsbroker.broker.monitoring.BrokerMeters</include>
+              <include>dev.natsbroker.broker.monitoring.BrokerView</include>
+              <include>dev.natsbroker.broker.monitoring.JetStreamProblems</include>
+              <include>dev.natsbroker.broker.monitoring.JetStreamView</include>
+              <include>dev.natsbroker.broker.monitoring.MonitoringPages</include>
+              <include>dev.natsbroker.broker.monitoring.MonitoringServer</include>
+              <include>dev.natsbroker.broker.monitoring.Page</include>
+              <include>dev.natsbroker.broker.monitoring.Pages</include>
+              <include>dev.natsbroker.broker.monitoring.ServersView</include>
+              <include>dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems</include>
+              <include>dev.natsbroker.broker.monitoring.pages.MonitoringPages</include>
+              <include>dev.natsbroker.broker.transport.NamelessCertificates</include>
             </includes>
-            <excludes>
-              <!-- For nats-broker-test of the same version alone. -->
-              <exclude>dev.natsbroker.broker.NatsBrokerBuilder#intercept(dev.natsbroker.broker.jetstream.meta.JetStreamInterceptor)</exclude>
-            </excludes>
           </parameter>
         </configuration>
+        <executions>
+          <execution>
+            <id>api-0.2.0</id>
+            <configuration>
+              <parameter>
+                <excludes>
+                  <!-- It has all its methods, but is no record any more: see its superclass. ReleasedProgramsTest uses it. -->
+                  <exclude>dev.natsbroker.broker.jetstream.info.ApiStats</exclude>
+                </excludes>
+              </parameter>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -10,6 +10,7 @@ import dev.natsbroker.broker.transport.ChannelInterceptor;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** Collects what a broker needs from outside. Not thread-safe. */
@@ -85,15 +86,27 @@ public final class NatsBrokerBuilder {
     }
 
     /** Who is shown the connections of clients, for tests; nobody by default. */
+    @API(status = API.Status.INTERNAL)
     public NatsBrokerBuilder intercept(ChannelInterceptor channels) {
         this.interceptors = new Interceptors(channels, interceptors.jetStream());
         return this;
     }
 
     /** What stands between JetStream and the clients, for tests; nothing by default. */
+    @API(status = API.Status.INTERNAL)
     public NatsBrokerBuilder intercept(JetStreamInterceptor jetStream) {
         this.interceptors = new Interceptors(interceptors.channels(), jetStream);
         return this;
+    }
+
+    /**
+     * The same for an interceptor that was written for version 0.1.0.
+     *
+     * @deprecated use {@code NatsFaults} of {@code nats-broker-test}
+     */
+    @Deprecated(since = "0.3.0")
+    public NatsBrokerBuilder intercept(dev.natsbroker.broker.jetstream.meta.JetStreamInterceptor jetStream) {
+        return intercept((JetStreamInterceptor) jetStream);
     }
 
     /**

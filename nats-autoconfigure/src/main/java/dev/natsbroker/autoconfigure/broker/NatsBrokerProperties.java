@@ -11,8 +11,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.bind.Name;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -121,6 +124,115 @@ public record NatsBrokerProperties(
 
     /** What the names of the properties start with. */
     public static final String PREFIX = "nats.broker";
+
+    /** The constructor that Spring Boot binds. */
+    @ConstructorBinding
+    public NatsBrokerProperties {}
+
+    /**
+     * The properties of version 0.1.0; later ones have their defaults.
+     *
+     * @deprecated bind the properties, for instance by {@link NatsBrokerOptionsMapper#bind}
+     */
+    @Deprecated(since = "0.3.0")
+    public NatsBrokerProperties(
+            boolean enabled,
+            boolean embedded,
+            @Nullable Path configFile,
+            String host,
+            int port,
+            boolean proxyProtocol,
+            @Nullable String serverName,
+            @Nullable String clientAdvertise,
+            List<String> serverTags,
+            Map<String, String> serverMetadata,
+            Map<String, Boolean> featureFlags,
+            int maxConnections,
+            DataSize maxControlLine,
+            DataSize maxPayload,
+            DataSize maxPending,
+            int maxSubscriptions,
+            int maxSubTokens,
+            int maxClosedClients,
+            boolean noHeaderSupport,
+            boolean noFastProducerStall,
+            boolean disableSublistCache,
+            Ping ping,
+            Duration writeDeadline,
+            WriteTimeoutPolicy writeTimeout,
+            LameDuck lameDuck,
+            Log log,
+            @Nullable String httpHost,
+            int httpPort,
+            int httpsPort,
+            String httpBasePath,
+            Metrics metrics,
+            @Nullable Path pidFile,
+            @Nullable Path portsFileDir,
+            Authorization authorization,
+            @Nullable String noAuthUser,
+            Map<String, Account> accounts,
+            List<Mapping> mappings,
+            @Nullable String systemAccount,
+            boolean noSystemAccount,
+            @Nullable Tls tls,
+            boolean allowNonTls,
+            JetStream jetstream,
+            Engine engine) {
+        this(
+                enabled,
+                embedded ? EmbeddedMode.TRUE : EmbeddedMode.FALSE,
+                configFile,
+                host,
+                port,
+                proxyProtocol,
+                serverName,
+                clientAdvertise,
+                serverTags,
+                serverMetadata,
+                featureFlags,
+                maxConnections,
+                maxControlLine,
+                maxPayload,
+                maxPending,
+                maxSubscriptions,
+                maxSubTokens,
+                maxClosedClients,
+                noHeaderSupport,
+                noFastProducerStall,
+                disableSublistCache,
+                ping,
+                writeDeadline,
+                writeTimeout,
+                lameDuck,
+                log,
+                httpHost,
+                httpPort,
+                httpsPort,
+                httpBasePath,
+                true,
+                metrics,
+                pidFile,
+                portsFileDir,
+                authorization,
+                noAuthUser,
+                accounts,
+                mappings,
+                systemAccount,
+                noSystemAccount,
+                tls,
+                allowNonTls,
+                jetstream,
+                engine,
+                defaults(WebSocketProperties.class),
+                defaults(ClusterProperties.class),
+                defaults(LeafNodesProperties.class),
+                defaults(GatewayProperties.class));
+    }
+
+    private static <T> T defaults(Class<T> block) {
+        return new Binder(new MapConfigurationPropertySource()).bindOrCreate(PREFIX, block);
+    }
 
     /** Whether there is a broker for the application itself, as long as no servers are named. */
     public boolean embedded() {
@@ -274,7 +386,27 @@ public record NatsBrokerProperties(
             @Nullable AccountJetStream jetstream,
             @NestedConfigurationProperty @DefaultValue List<SharingProperties.Export> exports,
             @NestedConfigurationProperty @DefaultValue List<SharingProperties.Import> imports,
-            @NestedConfigurationProperty @Nullable MessageTraceProperties msgTrace) {}
+            @NestedConfigurationProperty @Nullable MessageTraceProperties msgTrace) {
+
+        /** The constructor that Spring Boot binds. */
+        @ConstructorBinding
+        public Account {}
+
+        /**
+         * An account of version 0.1.0, which shares nothing.
+         *
+         * @deprecated use the constructor with all components
+         */
+        @Deprecated(since = "0.3.0")
+        public Account(
+                List<User> users,
+                @Nullable Permissions defaultPermissions,
+                AccountLimits limits,
+                List<Mapping> mappings,
+                @Nullable AccountJetStream jetstream) {
+            this(users, defaultPermissions, limits, mappings, jetstream, List.of(), List.of(), null);
+        }
+    }
 
     /**
      * What the connections of an account may use.

@@ -1,5 +1,7 @@
 /** Brings the log lines of libraries into the broker's log. */
+@API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.app.logging;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,7 @@
 /** Who may connect and do what: credentials, NKeys, users and permissions. */
+@API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.auth;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -20,7 +20,8 @@ import java.util.random.RandomGenerator;
  * What the connections of one event loop share: router, read buffer, pools, timers, counters. Everything here is
  * owned by that loop's thread.
  */
-public final class LoopContext implements LaneHost {
+@SuppressWarnings("deprecation") // the superclass is its name in version 0.1.0
+public final class LoopContext extends dev.natsbroker.broker.connection.LoopContext implements LaneHost {
     /** Bytes that are decoded at a time, and the usual {@linkplain ReadSize size of a read}. */
     public static final int READ_SIZE = 128 << 10;
 
@@ -167,16 +168,19 @@ public final class LoopContext implements LaneHost {
     }
 
     /** The loop itself. */
+    @Override
     public EventLoop eventLoop() {
         return eventLoop;
     }
 
     /** The loop's number, from 0. */
+    @Override
     public int index() {
         return router.batch().index();
     }
 
     /** The loop's traffic. */
+    @Override
     public LoopCounters counters() {
         return counters;
     }

@@ -1,5 +1,7 @@
 /** Where log lines go, in the forms of nats-server: standard error, a file, a syslog server. */
+@API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.log;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

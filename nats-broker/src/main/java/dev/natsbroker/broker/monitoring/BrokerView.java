@@ -7,9 +7,11 @@ import dev.natsbroker.broker.link.LoopContext;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** What monitoring reads of a running broker. Thread-safe; reading changes nothing. */
+@API(status = API.Status.STABLE)
 public interface BrokerView {
     /** The nats-server version that the broker is compatible with. */
     String compatibleVersion();
@@ -48,9 +50,11 @@ public interface BrokerView {
     InetSocketAddress monitorAddress();
 
     /** The clients. */
+    @API(status = API.Status.INTERNAL)
     Clients clients();
 
     /** The accounts. */
+    @API(status = API.Status.INTERNAL)
     Accounts accounts();
 
     /** The JWT of an operator's account, whose signature was found right; empty for other accounts. */
@@ -59,6 +63,7 @@ public interface BrokerView {
     }
 
     /** The event loops. */
+    @API(status = API.Status.INTERNAL)
     List<LoopContext> loops();
 
     /** JetStream, or null on a server without. */

@@ -3,20 +3,28 @@ package dev.natsbroker.broker.monitoring;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.info.ApiStats;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** What monitoring reads of JetStream. Thread-safe; reading changes nothing. */
-public interface JetStreamView {
+@API(status = API.Status.STABLE)
+@SuppressWarnings("deprecation")
+public interface JetStreamView extends FirstJetStreamView {
     /** The streams and where they are kept. */
+    @API(status = API.Status.INTERNAL)
+    @Override
     JetStream engine();
 
     /** Requests to the API since the start. */
+    @Override
     ApiStats api();
 
     /** Requests of one account since the start; its level is 0, as nats-server shows it. */
+    @Override
     ApiStats api(String account);
 
     /** The server's part in a JetStream cluster; null if it stands alone. */
+    @API(status = API.Status.INTERNAL)
     default @Nullable ClusterNode cluster() {
         return null;
     }

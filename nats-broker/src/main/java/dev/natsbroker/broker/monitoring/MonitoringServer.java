@@ -11,6 +11,7 @@ import dev.natsbroker.broker.transport.TlsSetup;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.function.BiFunction;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.netty.DisposableServer;
@@ -23,6 +24,7 @@ import reactor.netty.resources.LoopResources;
  * Serves {@link Pages} over HTTP or HTTPS, on a thread of its own so that slow readers of pages never meet clients.
  * Paths that are not NATS's own go to what is attached; without that they are not found. Thread-safe.
  */
+@API(status = API.Status.STABLE)
 public final class MonitoringServer implements AutoCloseable {
     private static final Duration BIND_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
@@ -81,6 +83,17 @@ public final class MonitoringServer implements AutoCloseable {
             stop(loops);
             throw BindFailedException.ofMonitoring(options.monitorHost(), port, e);
         }
+    }
+
+    /**
+     * Serves the standard pages.
+     *
+     * @deprecated use {@link #start(BrokerView, ServerLog, Pages.Factory)} with the constructor of {@link
+     *     dev.natsbroker.broker.monitoring.pages.MonitoringPages}
+     */
+    @Deprecated(since = "0.3.0")
+    public static MonitoringServer start(BrokerView view, ServerLog log) {
+        return start(view, log, MonitoringPages::standard);
     }
 
     private static HttpServer http(String host, int port) {

@@ -5,8 +5,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import org.apiguardian.api.API;
 
 /** An answer of monitoring: what an HTTP response carries, without HTTP. Immutable. */
+@API(status = API.Status.STABLE)
 public final class Page {
     public static final String JSON = "application/json";
     static final String TEXT = "text/plain; charset=utf-8";

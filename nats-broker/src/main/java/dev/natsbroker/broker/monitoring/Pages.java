@@ -1,9 +1,11 @@
 package dev.natsbroker.broker.monitoring;
 
 import dev.natsbroker.broker.runtime.ServerLog;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** The pages that the monitoring port shows, by path and query, without HTTP. Thread-safe; not to be called on an event loop of the broker. */
+@API(status = API.Status.STABLE)
 public interface Pages {
     /** Whether there is a page at this path. */
     boolean has(String path);
@@ -18,6 +20,7 @@ public interface Pages {
     Page render(String path, String query);
 
     /** Answers whoever asks without HTTP; such requests are not counted. */
+    @API(status = API.Status.INTERNAL)
     @Nullable
     Page render(String path, Query query);
 

@@ -6,9 +6,11 @@ import dev.natsbroker.broker.cluster.leaf.LeafFigures;
 import dev.natsbroker.broker.cluster.route.RouteFigures;
 import java.net.InetSocketAddress;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** What monitoring reads of the other servers. Thread-safe. */
+@API(status = API.Status.STABLE)
 public interface ServersView {
     /** The name of the cluster; null without one. */
     @Nullable
@@ -31,9 +33,11 @@ public interface ServersView {
      *
      * @param withSubscriptions whether to list what they listen to
      */
+    @API(status = API.Status.INTERNAL)
     List<RouteFigures> routes(boolean withSubscriptions);
 
     /** Tries the configured routes that are down without waiting for the end of their pauses: for tests whose clock stands still. */
+    @API(status = API.Status.INTERNAL)
     void connectRoutesNow();
 
     /**
@@ -41,6 +45,7 @@ public interface ServersView {
      *
      * @param withSubscriptions whether to list what the other servers listen to
      */
+    @API(status = API.Status.INTERNAL)
     List<LeafFigures> leafNodes(boolean withSubscriptions);
 
     /**
@@ -48,9 +53,11 @@ public interface ServersView {
      *
      * @param withSubscriptions whether to list what these listen to
      */
+    @API(status = API.Status.INTERNAL)
     GatewayFigures gateways(boolean withSubscriptions);
 
     /** All messages from and to other servers since the start. */
+    @API(status = API.Status.INTERNAL)
     PeerTraffic traffic();
 
     /** How many other servers were cut off because they did not take their messages. */

@@ -1,5 +1,7 @@
 /** The client grammar: decoder, encoder, limits and the catalogue of protocol errors. */
+@API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.protocol;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

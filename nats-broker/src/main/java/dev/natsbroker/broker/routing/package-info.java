@@ -1,5 +1,7 @@
 /** From a published message to its receivers: matching, queue groups and fan-out. */
+@API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.routing;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

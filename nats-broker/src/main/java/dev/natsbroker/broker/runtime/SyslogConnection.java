@@ -1,11 +1,12 @@
 package dev.natsbroker.broker.runtime;
 
 import dev.natsbroker.broker.log.SyslogSocket;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 
 /** An open way to a syslog server. Used under the log's lock. */
-public interface SyslogConnection extends SyslogSocket {
+public interface SyslogConnection extends SyslogSocket, Closeable {
     /** Sends one message as a whole. */
     @Override
     void send(byte[] message) throws IOException;

@@ -3,7 +3,9 @@
  *
  * @see <a href="https://docs.nats.io/running-a-nats-service/configuration/sys_accounts">System events and services</a>
  */
+@API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.system;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

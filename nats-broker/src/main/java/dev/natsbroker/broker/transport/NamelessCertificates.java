@@ -27,6 +27,7 @@ import java.util.Iterator;
 import java.util.List;
 import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.TrustManagerFactory;
+import org.apiguardian.api.API;
 
 /**
  * Lets this JVM read certificates with an empty subject whose alternative names are not marked critical, as service meshes and
@@ -35,6 +36,7 @@ import javax.net.ssl.TrustManagerFactory;
  * <p>The certificate is read as if it had the mark. Its signature is over the bytes without it, so trust in client certificates goes
  * with {@link UnmarkedSignature}.
  */
+@API(status = API.Status.STABLE)
 public final class NamelessCertificates {
     private static final String READER = "NatsBrokerCertificates";
 
@@ -49,6 +51,7 @@ public final class NamelessCertificates {
     }
 
     /** The bytes of a certificate as its issuer wrote them. */
+    @API(status = API.Status.INTERNAL)
     public static byte[] issuedBytes(X509Certificate certificate) throws CertificateEncodingException {
         byte[] read = certificate.getEncoded();
         return certificate.getSubjectX500Principal().getName().isEmpty() ? CriticalName.removeFrom(read) : read;

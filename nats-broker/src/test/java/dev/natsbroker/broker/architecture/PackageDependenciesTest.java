@@ -18,9 +18,18 @@ import org.junit.jupiter.api.Test;
 /** Holds the engine's packages to {@link PackageTable} and keeps libraries where they belong. */
 class PackageDependenciesTest {
 
+    /** A deprecated type keeps a released name, and so lies in a package that it no longer belongs to. */
+    private static final DescribedPredicate<JavaClass> BRIDGE = describe(
+            "are deprecated",
+            type -> type.isAnnotatedWith(Deprecated.class)
+                    || type.getEnclosingClass()
+                            .filter(outer -> outer.isAnnotatedWith(Deprecated.class))
+                            .isPresent());
+
     private static final JavaClasses ENGINE = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages(PackageTable.BASE);
+            .importPackages(PackageTable.BASE)
+            .that(BRIDGE.negate());
 
     @Test
     void shouldFindEveryPackageInTheTable() {
@@ -59,7 +68,7 @@ class PackageDependenciesTest {
 
     private static void collectIfForbidden(Dependency dependency, Set<String> violations) {
         String usedPackage = dependency.getTargetClass().getBaseComponentType().getPackageName();
-        if (!isOfTheEngine(usedPackage)) {
+        if (!isOfTheEngine(usedPackage) || BRIDGE.test(dependency.getTargetClass())) {
             return;
         }
         String user = PackageTable.nameOf(dependency.getOriginClass().getPackageName());
@@ -78,6 +87,7 @@ class PackageDependenciesTest {
         slices().matching(PackageTable.BASE + ".(**)")
                 .should()
                 .beFreeOfCycles()
+                .ignoreDependency(DescribedPredicate.alwaysTrue(), BRIDGE)
                 .allowEmptyShould(true)
                 .check(ENGINE);
     }

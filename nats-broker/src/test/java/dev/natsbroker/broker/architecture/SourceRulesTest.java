@@ -24,7 +24,9 @@ class SourceRulesTest {
      * Files that are longer than the limit for a written reason. A ratchet: a limit here may shrink, never grow, and
      * the entry goes when the file fits.
      */
-    private static final Map<String, Integer> LINES_MAX_BY_EXCEPTION = Map.of();
+    private static final Map<String, Integer> LINES_MAX_BY_EXCEPTION = Map.of(
+            // Its nested records and its constructor of 0.1.0 are released, and so cannot move.
+            "nats-autoconfigure/src/main/java/dev/natsbroker/autoconfigure/broker/NatsBrokerProperties.java", 612);
 
     private static final Pattern SYNCHRONIZED = Pattern.compile("\\bsynchronized\\b");
     private static final Pattern SLEEP =

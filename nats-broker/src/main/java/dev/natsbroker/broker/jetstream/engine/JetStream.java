@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Life: {@link #start} recovers what is stored, {@link #enable} gives an account its streams back and lets it make more, {@link #disable}
  * stops them, {@link #stop} writes everything and ends the lanes. Thread-safe; {@link #enable} and {@link #disable} are called on the control lane.
  */
-public final class JetStream {
+@SuppressWarnings("deprecation") // the superclass is its name in version 0.1.0
+public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStream {
     /**
      * What JetStream needs of its server.
      *
@@ -327,6 +328,7 @@ public final class JetStream {
     }
 
     /** The options in force. */
+    @Override
     public JetStreamOptions options() {
         return options;
     }
@@ -337,6 +339,7 @@ public final class JetStream {
     }
 
     /** Accounts that have stored streams but are not enabled. */
+    @Override
     public Collection<String> waitingAccounts() {
         Set<String> names = new HashSet<>(unused.accounts());
         stores.stopped().stream()
@@ -347,11 +350,13 @@ public final class JetStream {
     }
 
     /** Whether the journal of a lane has failed, so that its file streams reject every change. */
+    @Override
     public boolean hasFailed() {
         return lanes.stream().anyMatch(lane -> lane.local().failure() != null);
     }
 
     /** What the journals of lanes have failed with; empty while all is well. */
+    @Override
     public List<String> failures() {
         return lanes.stream()
                 .map(lane -> lane.local().failure())
@@ -361,6 +366,7 @@ public final class JetStream {
     }
 
     /** The number of lanes. */
+    @Override
     public int laneCount() {
         return lanes.size();
     }

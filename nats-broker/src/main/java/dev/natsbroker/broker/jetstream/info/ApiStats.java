@@ -3,21 +3,21 @@ package dev.natsbroker.broker.jetstream.info;
 import static dev.natsbroker.broker.json.JsonType.INT;
 import static dev.natsbroker.broker.json.JsonType.UINT64;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.json.JsonType;
 import dev.natsbroker.broker.json.JsonWritable;
+import java.util.Objects;
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/**
- * Requests to the API since the start. Immutable.
- *
- * @param level level of the API
- * @param total all
- * @param errors refused
- * @param inflight in work
- */
-public record ApiStats(long level, long total, long errors, long inflight) implements JsonWritable {
+/** Requests to the API since the start. Immutable. */
+@API(status = API.Status.STABLE)
+@SuppressWarnings("deprecation") // no record, because programs for version 0.1.0 call it through the superclass
+public final class ApiStats extends dev.natsbroker.broker.jetstream.model.ApiStats implements JsonWritable {
     /** The members in the order of the reference, for responses that have them among others. */
+    @API(status = API.Status.INTERNAL)
     public static final JsonFields<ApiStats, Void> FIELDS = JsonFields.<ApiStats, Void>of("server.JetStreamAPIStats")
             .field("level", INT, ApiStats::level)
             .field("total", UINT64, ApiStats::total)
@@ -26,6 +26,65 @@ public record ApiStats(long level, long total, long errors, long inflight) imple
             .build();
 
     static final JsonType<ApiStats> JSON = JsonType.object(FIELDS);
+
+    private final long level;
+    private final long total;
+    private final long errors;
+    private final long inflight;
+
+    public ApiStats(long level, long total, long errors, long inflight) {
+        this.level = level;
+        this.total = total;
+        this.errors = errors;
+        this.inflight = inflight;
+    }
+
+    /** The level of the API. */
+    @JsonProperty
+    @Override
+    public long level() {
+        return level;
+    }
+
+    /** All requests. */
+    @JsonProperty
+    @Override
+    public long total() {
+        return total;
+    }
+
+    /** Rejected requests. */
+    @JsonProperty
+    @Override
+    public long errors() {
+        return errors;
+    }
+
+    /** Requests in progress. */
+    @JsonProperty
+    @Override
+    public long inflight() {
+        return inflight;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ApiStats that
+                && level == that.level
+                && total == that.total
+                && errors == that.errors
+                && inflight == that.inflight;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(level, total, errors, inflight);
+    }
+
+    @Override
+    public String toString() {
+        return "ApiStats[level=" + level + ", total=" + total + ", errors=" + errors + ", inflight=" + inflight + "]";
+    }
 
     @Override
     public void writeTo(JsonGenerator json) {

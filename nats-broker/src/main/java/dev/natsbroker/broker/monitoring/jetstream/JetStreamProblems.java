@@ -13,9 +13,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /** What is wrong with JetStream: the same list for {@code /healthz}, {@code /jsz} and the application's health. */
+@API(status = API.Status.STABLE)
 public final class JetStreamProblems {
     private JetStreamProblems() {}
 
@@ -31,6 +33,7 @@ public final class JetStreamProblems {
     }
 
     /** All streams of all accounts. */
+    @API(status = API.Status.INTERNAL)
     public static List<StreamEntry> allStreams(JetStream engine) {
         List<StreamEntry> all = new ArrayList<>();
         for (JetStreamAccount account : engine.accounts()) {
@@ -40,6 +43,7 @@ public final class JetStreamProblems {
     }
 
     /** All problems: of the server, of stored streams and of those that {@code figures} tell of. */
+    @API(status = API.Status.INTERNAL)
     public static List<JetStreamProblem> find(
             JetStreamView view,
             LaneInquiry inquiry,
@@ -56,6 +60,7 @@ public final class JetStreamProblems {
     }
 
     /** What keeps the server from being current with the meta group, or else with the streams that {@code wanted} asks for. */
+    @API(status = API.Status.INTERNAL)
     public static List<JetStreamProblem> ofCluster(
             @Nullable ClusterFigures cluster, BiPredicate<String, String> wanted) {
         if (cluster == null) {
@@ -75,6 +80,7 @@ public final class JetStreamProblems {
     }
 
     /** What a restart may mend. */
+    @API(status = API.Status.INTERNAL)
     public static List<JetStreamProblem> failedWrites(JetStream engine) {
         return engine.failures().stream()
                 .map(failure -> JetStreamProblem.ofServer(
@@ -82,6 +88,7 @@ public final class JetStreamProblems {
                 .toList();
     }
 
+    @API(status = API.Status.INTERNAL)
     public static List<JetStreamProblem> fullDisk(Collection<LaneFigures> lanes) {
         return lanes.stream().anyMatch(lane -> lane.journal().full())
                 ? List.of(JetStreamProblem.ofServer(
@@ -90,6 +97,7 @@ public final class JetStreamProblems {
     }
 
     /** The stored streams that are not served because they cannot be read; of those that {@code wanted} asks for. */
+    @API(status = API.Status.INTERNAL)
     public static List<JetStreamProblem> unreadable(JetStream engine, BiPredicate<String, String> wanted) {
         List<JetStreamProblem> problems = new ArrayList<>();
         for (UnreadableStream each : engine.unreadable()) {
@@ -105,6 +113,7 @@ public final class JetStreamProblems {
     }
 
     /** Streams that are served, but not as they should be. */
+    @API(status = API.Status.INTERNAL)
     public static List<JetStreamProblem> ofStreams(Map<StreamEntry, StreamFigures> figures) {
         List<JetStreamProblem> problems = new ArrayList<>();
         figures.forEach((entry, stream) -> addProblems(entry, stream, problems));
@@ -129,6 +138,7 @@ public final class JetStreamProblems {
     }
 
     /** A lane that does not answer. */
+    @API(status = API.Status.INTERNAL)
     public static JetStreamProblem silent(String lane) {
         return JetStreamProblem.ofServer(
                 "JetStream lane " + lane + " did not answer within " + LaneInquiry.PATIENCE.toSeconds() + "s", "");

@@ -13,12 +13,14 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The monitoring pages of a broker, by path and query, without HTTP. Paths are those of nats-server without the base path:
  * {@code /} and {@code /varz}, {@code /connz} and so on. Thread-safe; not to be called on an event loop of the broker.
  */
+@API(status = API.Status.STABLE)
 public final class MonitoringPages implements Pages {
     private static final int BAD_REQUEST = 400;
 
@@ -111,6 +113,7 @@ public final class MonitoringPages implements Pages {
     }
 
     @Override
+    @API(status = API.Status.INTERNAL)
     public @Nullable Page render(String path, Query query) {
         return render(named(path), query, () -> {});
     }

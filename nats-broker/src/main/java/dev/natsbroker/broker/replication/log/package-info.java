@@ -9,7 +9,9 @@
  *   damaged/          the files that were set aside last
  * </pre>
  */
+@API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.replication.log;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

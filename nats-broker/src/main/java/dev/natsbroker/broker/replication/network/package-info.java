@@ -1,5 +1,7 @@
 /** The network between replicas: messages in the system account, over the connections that the servers have anyway. */
+@API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.replication.network;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,7 @@
 /** The store of streams that live in memory. */
+@API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.jetstream.store.memory;
 
+import org.apiguardian.api.API;
 import org.jspecify.annotations.NullMarked;

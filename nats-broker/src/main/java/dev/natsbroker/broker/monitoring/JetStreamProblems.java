@@ -1,0 +1,20 @@
+package dev.natsbroker.broker.monitoring;
+
+import java.util.List;
+import org.apiguardian.api.API;
+
+/**
+ * What is wrong with JetStream, under its name of version 0.1.0.
+ *
+ * @deprecated use {@link dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems}
+ */
+@API(status = API.Status.DEPRECATED)
+@Deprecated(since = "0.3.0")
+public final class JetStreamProblems {
+    private JetStreamProblems() {}
+
+    /** One line for each problem, for people; empty if all is well. Waits up to two seconds for the streams. */
+    public static List<String> describe(JetStreamView view) {
+        return dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems.describe(view);
+    }
+}
