@@ -1,0 +1,211 @@
+package dev.natsbroker.app.upgrade;
+
+import static dev.natsbroker.app.upgrade.ClusterServer.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** The servers of a cluster are replaced one by one with this version, while clients publish and consume. */
+@Tag("full")
+class RollingUpgradeTest {
+    private static final int SERVERS = 3;
+    private static final int PUBLISHERS = 2;
+    /** How many messages are published and consumed in each state of the cluster, at least. */
+    private static final int MESSAGES_PER_STEP = 50;
+
+    private final List<ClusterServer> servers = new CopyOnWriteArrayList<>();
+    private final ExecutorService clients = Executors.newCachedThreadPool();
+    private final List<Future<?>> load = new ArrayList<>();
+    private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
+    private final Set<String> consumed = ConcurrentHashMap.newKeySet();
+    private volatile boolean loaded = true;
+
+    @TempDir
+    Path folder;
+
+    @AfterEach
+    void stop() {
+        loaded = false;
+        clients.shutdownNow();
+        servers.forEach(ClusterServer::close);
+    }
+
+    @Test
+    @Timeout(value = 15, unit = TimeUnit.MINUTES) // the first run builds the release
+    void shouldLoseNoAcknowledgedMessage() throws Exception {
+        // given
+        List<String> release = List.of(LastRelease.launcher().toString());
+        for (int i = 0; i < SERVERS; i++) {
+            servers.add(new ClusterServer(release, folder, "S" + i, servers));
+        }
+        awaitHealthy();
+        createStream();
+        startLoad();
+
+        // when
+        for (int i = 0; i < SERVERS; i++) {
+            replace(i);
+        }
+        loaded = false;
+        for (Future<?> client : load) {
+            client.get();
+        }
+
+        // then
+        try (RetryingClient client = new RetryingClient(servers, 0)) {
+            consumeRest(client);
+            assertThat(consumed).isEqualTo(acknowledged.keySet());
+            for (int i = 0; i < SERVERS; i++) {
+                makeLeader(client, "S" + i);
+                assertThat(stored(client)).as("messages on S%d", i).isEqualTo(acknowledged);
+            }
+        }
+    }
+
+    private void replace(int index) throws Exception {
+        ClusterServer old = servers.get(index);
+        old.stop();
+        assertThatItUnderstoodTheOthers(old);
+        // While the second server is down, the majority is one server of each version.
+        awaitProgress();
+        List<ClusterServer> others =
+                servers.stream().filter(server -> server != old).toList();
+        ClusterServer upgraded = new ClusterServer(ClusterServer.current(), folder, "S" + index, others);
+        servers.set(index, upgraded);
+        awaitHealthy();
+        awaitProgress();
+        assertThatItUnderstoodTheOthers(upgraded);
+    }
+
+    private static void assertThatItUnderstoodTheOthers(ClusterServer server) throws IOException {
+        assertThat(server.log())
+                .doesNotContain(
+                        "[FTL]",
+                        "cannot be read",
+                        "dropped a message of",
+                        "is damaged",
+                        "cannot trust its log",
+                        "old copy");
+    }
+
+    private void awaitHealthy() throws Exception {
+        for (ClusterServer server : servers) {
+            server.awaitHealthy();
+        }
+    }
+
+    private void createStream() throws Exception {
+        try (RetryingClient client = new RetryingClient(servers, 0)) {
+            client.api("STREAM.CREATE.ORDERS", """
+                    {"name":"ORDERS","subjects":["orders"],"num_replicas":3,"duplicate_window":3600000000000}""");
+            client.api("CONSUMER.CREATE.ORDERS.worker", """
+                    {"stream_name":"ORDERS","config":{"durable_name":"worker","ack_policy":"explicit","ack_wait":2000000000}}""");
+        }
+    }
+
+    private void startLoad() throws Exception {
+        for (int i = 0; i < PUBLISHERS; i++) {
+            int publisher = i;
+            load.add(clients.submit(() -> {
+                try (RetryingClient client = new RetryingClient(servers, publisher)) {
+                    for (int number = 0; loaded; number++) {
+                        String text = publisher + "-" + number;
+                        acknowledged.put(text, client.publish("orders", text));
+                    }
+                }
+                return null;
+            }));
+        }
+        load.add(clients.submit(() -> {
+            try (RetryingClient client = new RetryingClient(servers, PUBLISHERS)) {
+                while (loaded) {
+                    consumeOne(client);
+                }
+            }
+            return null;
+        }));
+        awaitProgress();
+    }
+
+    private void consumeOne(RetryingClient client) throws Exception {
+        RetryingClient.Answer message =
+                client.request("$JS.API.CONSUMER.MSG.NEXT.ORDERS.worker", "{\"batch\":1,\"expires\":1000000000}");
+        consumed.add(message.body());
+        client.request(message.replyTo(), "+ACK");
+    }
+
+    private void awaitProgress() throws Exception {
+        int published = acknowledged.size() + MESSAGES_PER_STEP;
+        int received = consumed.size() + MESSAGES_PER_STEP;
+        eventually(() -> {
+            for (Future<?> client : load) {
+                if (client.isDone()) {
+                    client.get();
+                }
+            }
+            if (acknowledged.size() < published || consumed.size() < received) {
+                throw new IOException("the load stands still at " + acknowledged.size() + " published and "
+                        + consumed.size() + " consumed");
+            }
+            return true;
+        });
+    }
+
+    private void consumeRest(RetryingClient client) throws Exception {
+        while (!consumed.containsAll(acknowledged.keySet())) {
+            consumeOne(client);
+        }
+    }
+
+    /** Only the leader answers for a stream, so this is how a client reads the replica of each server. */
+    private static void makeLeader(RetryingClient client, String server) throws Exception {
+        eventually(() -> {
+            String leader =
+                    client.api("STREAM.INFO.ORDERS", "").at("/cluster/leader").asString("");
+            if (!leader.equals(server)) {
+                client.request(
+                        "$JS.API.STREAM.LEADER.STEPDOWN.ORDERS", "{\"placement\":{\"preferred\":\"" + server + "\"}}");
+                throw new IOException("the leader is " + leader + ", not " + server);
+            }
+            return true;
+        });
+    }
+
+    private Map<String, Long> stored(RetryingClient client) throws Exception {
+        JsonNode state = client.api("STREAM.INFO.ORDERS", "").path("state");
+        assertThat(state.path("messages").asInt())
+                .as("each message once: %s", state)
+                .isEqualTo(acknowledged.size());
+        Map<String, Long> stored = new TreeMap<>();
+        for (long sequence = 1; sequence <= state.path("last_seq").asLong(); sequence++) {
+            JsonNode message = client.api("STREAM.MSG.GET.ORDERS", "{\"seq\":" + sequence + "}");
+            stored.put(
+                    new String(
+                            Base64.getDecoder()
+                                    .decode(message.at("/message/data").asString()),
+                            UTF_8),
+                    sequence);
+        }
+        return stored;
+    }
+}
