@@ -7,8 +7,10 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -23,6 +25,12 @@ final class RetryingClient implements AutoCloseable {
     private @Nullable Socket socket;
     private @Nullable BufferedReader input;
     private String inbox = "";
+
+    record Request(String subject, String headers, String body) {
+        Request(String subject, String body) {
+            this(subject, "", body);
+        }
+    }
 
     /** A message that was received. */
     record Answer(String replyTo, String body) {}
@@ -46,8 +54,10 @@ final class RetryingClient implements AutoCloseable {
 
     private JsonNode json(String subject, String headers, String body) throws Exception {
         return ClusterServer.eventually(() -> {
-            JsonNode answer =
-                    JsonMapper.shared().readTree(once(subject, headers, body).body());
+            JsonNode answer = JsonMapper.shared()
+                    .readTree(once(List.of(new Request(subject, headers, body)))
+                            .get(0)
+                            .body());
             if (answer.has("error")) {
                 throw new IOException(subject + " was answered with " + answer);
             }
@@ -55,23 +65,35 @@ final class RetryingClient implements AutoCloseable {
         });
     }
 
-    Answer request(String subject, String body) throws Exception {
-        return ClusterServer.eventually(() -> once(subject, "", body));
+    /** Sends all before it waits for the first answer; the answers may have another order. */
+    List<Answer> request(List<Request> requests) throws Exception {
+        return ClusterServer.eventually(() -> once(requests));
     }
 
-    private Answer once(String subject, String headers, String body) throws Exception {
+    private List<Answer> once(List<Request> requests) throws Exception {
         try {
             if (socket == null) {
                 connect();
             }
-            String sizes = (headers.isEmpty() ? "" : headers.length() + " ") + (headers.length() + body.length());
-            send((headers.isEmpty() ? "PUB " : "HPUB ") + subject + ' ' + inbox + ' ' + sizes + "\r\n" + headers + body
-                    + "\r\n");
-            return receive(subject);
+            send(requests.stream().map(this::encode).collect(Collectors.joining()));
+            List<Answer> answers = new ArrayList<>();
+            for (Request request : requests) {
+                answers.add(receive(request.subject()));
+            }
+            return answers;
         } catch (IOException e) {
             close(); // with its inbox, so that a late answer is not taken for that of the next request
             throw e;
         }
+    }
+
+    private String encode(Request request) {
+        String content = request.headers() + request.body();
+        String addresses = request.subject() + ' ' + inbox + ' ';
+        String start = request.headers().isEmpty()
+                ? "PUB " + addresses
+                : "HPUB " + addresses + request.headers().length() + ' ';
+        return start + content.length() + "\r\n" + content + "\r\n";
     }
 
     private void connect() throws Exception {

@@ -4,10 +4,13 @@ import static dev.natsbroker.app.upgrade.ClusterServer.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.app.upgrade.RetryingClient.Answer;
+import dev.natsbroker.app.upgrade.RetryingClient.Request;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,18 +21,21 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The servers of a cluster are replaced one by one with this version, while clients publish and consume. */
 @Tag("full")
 class RollingUpgradeTest {
     private static final int SERVERS = 3;
     private static final int PUBLISHERS = 2;
+    private static final int BATCH = 200;
     /** How many messages are published and consumed in each state of the cluster, at least. */
     private static final int MESSAGES_PER_STEP = 50;
 
@@ -139,7 +145,7 @@ class RollingUpgradeTest {
         load.add(clients.submit(() -> {
             try (RetryingClient client = new RetryingClient(servers, PUBLISHERS)) {
                 while (loaded) {
-                    consumeOne(client);
+                    consume(client);
                 }
             }
             return null;
@@ -147,11 +153,14 @@ class RollingUpgradeTest {
         awaitProgress();
     }
 
-    private void consumeOne(RetryingClient client) throws Exception {
-        RetryingClient.Answer message =
-                client.request("$JS.API.CONSUMER.MSG.NEXT.ORDERS.worker", "{\"batch\":1,\"expires\":1000000000}");
-        consumed.add(message.body());
-        client.request(message.replyTo(), "+ACK");
+    private void consume(RetryingClient client) throws Exception {
+        int count = Math.max(1, Math.min(BATCH, acknowledged.size() - consumed.size()));
+        Request pull = new Request("$JS.API.CONSUMER.MSG.NEXT.ORDERS.worker", "{\"batch\":1,\"expires\":1000000000}");
+        List<Answer> messages = client.request(Collections.nCopies(count, pull));
+        messages.forEach(message -> consumed.add(message.body()));
+        client.request(messages.stream()
+                .map(message -> new Request(message.replyTo(), "+ACK"))
+                .toList());
     }
 
     private void awaitProgress() throws Exception {
@@ -173,7 +182,7 @@ class RollingUpgradeTest {
 
     private void consumeRest(RetryingClient client) throws Exception {
         while (!consumed.containsAll(acknowledged.keySet())) {
-            consumeOne(client);
+            consume(client);
         }
     }
 
@@ -183,8 +192,9 @@ class RollingUpgradeTest {
             String leader =
                     client.api("STREAM.INFO.ORDERS", "").at("/cluster/leader").asString("");
             if (!leader.equals(server)) {
-                client.request(
-                        "$JS.API.STREAM.LEADER.STEPDOWN.ORDERS", "{\"placement\":{\"preferred\":\"" + server + "\"}}");
+                client.request(List.of(new Request(
+                        "$JS.API.STREAM.LEADER.STEPDOWN.ORDERS",
+                        "{\"placement\":{\"preferred\":\"" + server + "\"}}")));
                 throw new IOException("the leader is " + leader + ", not " + server);
             }
             return true;
@@ -197,14 +207,24 @@ class RollingUpgradeTest {
                 .as("each message once: %s", state)
                 .isEqualTo(acknowledged.size());
         Map<String, Long> stored = new TreeMap<>();
-        for (long sequence = 1; sequence <= state.path("last_seq").asLong(); sequence++) {
-            JsonNode message = client.api("STREAM.MSG.GET.ORDERS", "{\"seq\":" + sequence + "}");
-            stored.put(
-                    new String(
-                            Base64.getDecoder()
-                                    .decode(message.at("/message/data").asString()),
-                            UTF_8),
-                    sequence);
+        long last = state.path("last_seq").asLong();
+        for (long first = 1; first <= last; first += BATCH) {
+            List<Request> gets = LongStream.rangeClosed(first, Math.min(last, first + BATCH - 1))
+                    .mapToObj(sequence -> new Request("$JS.API.STREAM.MSG.GET.ORDERS", "{\"seq\":" + sequence + "}"))
+                    .toList();
+            eventually(() -> read(client.request(gets), stored));
+        }
+        return stored;
+    }
+
+    private static Map<String, Long> read(List<Answer> answers, Map<String, Long> stored) throws IOException {
+        for (Answer answer : answers) {
+            JsonNode message = JsonMapper.shared().readTree(answer.body()).path("message");
+            if (message.isMissingNode()) {
+                throw new IOException("a stored message cannot be read: " + answer.body());
+            }
+            byte[] text = Base64.getDecoder().decode(message.path("data").asString());
+            stored.put(new String(text, UTF_8), message.path("seq").asLong());
         }
         return stored;
     }
