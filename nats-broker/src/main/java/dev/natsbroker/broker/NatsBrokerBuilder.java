@@ -85,14 +85,22 @@ public final class NatsBrokerBuilder {
         return this;
     }
 
-    /** Who is shown the connections of clients, for tests; nobody by default. */
+    /**
+     * Who is shown the connections of clients, for tests; nobody by default.
+     *
+     * @hidden
+     */
     @API(status = API.Status.INTERNAL)
     public NatsBrokerBuilder intercept(ChannelInterceptor channels) {
         this.interceptors = new Interceptors(channels, interceptors.jetStream());
         return this;
     }
 
-    /** What stands between JetStream and the clients, for tests; nothing by default. */
+    /**
+     * What stands between JetStream and the clients, for tests; nothing by default.
+     *
+     * @hidden
+     */
     @API(status = API.Status.INTERNAL)
     public NatsBrokerBuilder intercept(JetStreamInterceptor jetStream) {
         this.interceptors = new Interceptors(interceptors.channels(), jetStream);

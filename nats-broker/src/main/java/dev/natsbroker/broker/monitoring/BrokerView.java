@@ -49,11 +49,19 @@ public interface BrokerView {
     @Nullable
     InetSocketAddress monitorAddress();
 
-    /** The clients. */
+    /**
+     * The clients.
+     *
+     * @hidden
+     */
     @API(status = API.Status.INTERNAL)
     Clients clients();
 
-    /** The accounts. */
+    /**
+     * The accounts.
+     *
+     * @hidden
+     */
     @API(status = API.Status.INTERNAL)
     Accounts accounts();
 
@@ -62,7 +70,11 @@ public interface BrokerView {
         return "";
     }
 
-    /** The event loops. */
+    /**
+     * The event loops.
+     *
+     * @hidden
+     */
     @API(status = API.Status.INTERNAL)
     List<LoopContext> loops();
 

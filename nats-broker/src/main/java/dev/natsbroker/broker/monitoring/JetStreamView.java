@@ -10,7 +10,11 @@ import org.jspecify.annotations.Nullable;
 @API(status = API.Status.STABLE)
 @SuppressWarnings("deprecation")
 public interface JetStreamView extends FirstJetStreamView {
-    /** The streams and where they are kept. */
+    /**
+     * The streams and where they are kept.
+     *
+     * @hidden
+     */
     @API(status = API.Status.INTERNAL)
     @Override
     JetStream engine();
@@ -23,7 +27,11 @@ public interface JetStreamView extends FirstJetStreamView {
     @Override
     ApiStats api(String account);
 
-    /** The server's part in a JetStream cluster; null if it stands alone. */
+    /**
+     * The server's part in a JetStream cluster; null if it stands alone.
+     *
+     * @hidden
+     */
     @API(status = API.Status.INTERNAL)
     default @Nullable ClusterNode cluster() {
         return null;

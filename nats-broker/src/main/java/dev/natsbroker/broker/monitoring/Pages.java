@@ -19,7 +19,11 @@ public interface Pages {
     @Nullable
     Page render(String path, String query);
 
-    /** Answers whoever asks without HTTP; such requests are not counted. */
+    /**
+     * Answers whoever asks without HTTP; such requests are not counted.
+     *
+     * @hidden
+     */
     @API(status = API.Status.INTERNAL)
     @Nullable
     Page render(String path, Query query);

@@ -32,11 +32,16 @@ public interface ServersView {
      * The connections to the other servers of the cluster.
      *
      * @param withSubscriptions whether to list what they listen to
+     * @hidden
      */
     @API(status = API.Status.INTERNAL)
     List<RouteFigures> routes(boolean withSubscriptions);
 
-    /** Tries the configured routes that are down without waiting for the end of their pauses: for tests whose clock stands still. */
+    /**
+     * Tries the configured routes that are down without waiting for the end of their pauses: for tests whose clock stands still.
+     *
+     * @hidden
+     */
     @API(status = API.Status.INTERNAL)
     void connectRoutesNow();
 
@@ -44,6 +49,7 @@ public interface ServersView {
      * The leaf node connections.
      *
      * @param withSubscriptions whether to list what the other servers listen to
+     * @hidden
      */
     @API(status = API.Status.INTERNAL)
     List<LeafFigures> leafNodes(boolean withSubscriptions);
@@ -52,11 +58,16 @@ public interface ServersView {
      * The connections to other clusters.
      *
      * @param withSubscriptions whether to list what these listen to
+     * @hidden
      */
     @API(status = API.Status.INTERNAL)
     GatewayFigures gateways(boolean withSubscriptions);
 
-    /** All messages from and to other servers since the start. */
+    /**
+     * All messages from and to other servers since the start.
+     *
+     * @hidden
+     */
     @API(status = API.Status.INTERNAL)
     PeerTraffic traffic();
 

@@ -50,7 +50,11 @@ public final class NamelessCertificates {
         }
     }
 
-    /** The bytes of a certificate as its issuer wrote them. */
+    /**
+     * The bytes of a certificate as its issuer wrote them.
+     *
+     * @hidden
+     */
     @API(status = API.Status.INTERNAL)
     public static byte[] issuedBytes(X509Certificate certificate) throws CertificateEncodingException {
         byte[] read = certificate.getEncoded();

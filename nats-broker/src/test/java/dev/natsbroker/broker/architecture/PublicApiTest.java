@@ -45,7 +45,7 @@ class PublicApiTest {
 
     @Test
     void shouldDocumentExactlyTheApi() {
-        assertThat(elements(POM, "sourceFileInclude"))
+        assertThat(elements(POM, "sourceFileInclude").filter(file -> !isHiddenFromJavadoc(file)))
                 .as("includes of Javadoc in pom.xml")
                 .containsExactlyInAnyOrderElementsOf(api(".*").stream()
                         .map(name -> name.replace('.', '/') + ".java")
@@ -88,6 +88,11 @@ class PublicApiTest {
                         .as("%s has only API, so japicmp compares all of it", module)
                         .contains("japicmp-maven-plugin")
                         .doesNotContain("<include>dev.natsbroker", "<exclude>dev.natsbroker"));
+    }
+
+    private static boolean isHiddenFromJavadoc(String file) {
+        return !file.contains("*")
+                && SourceTree.read(Path.of("src/main/java", file)).contains("\n * @hidden");
     }
 
     /** The packages of the API, each with the suffix, and the types of the API in other packages. */

@@ -16,7 +16,11 @@ import tools.jackson.core.JsonGenerator;
 @API(status = API.Status.STABLE)
 @SuppressWarnings("deprecation") // no record, because programs for version 0.1.0 call it through the superclass
 public final class ApiStats extends dev.natsbroker.broker.jetstream.model.ApiStats implements JsonWritable {
-    /** The members in the order of the reference, for responses that have them among others. */
+    /**
+     * The members in the order of the reference, for responses that have them among others.
+     *
+     * @hidden
+     */
     @API(status = API.Status.INTERNAL)
     public static final JsonFields<ApiStats, Void> FIELDS = JsonFields.<ApiStats, Void>of("server.JetStreamAPIStats")
             .field("level", INT, ApiStats::level)

@@ -32,7 +32,11 @@ public final class JetStreamProblems {
                 .toList();
     }
 
-    /** All streams of all accounts. */
+    /**
+     * All streams of all accounts.
+     *
+     * @hidden
+     */
     @API(status = API.Status.INTERNAL)
     public static List<StreamEntry> allStreams(JetStream engine) {
         List<StreamEntry> all = new ArrayList<>();
@@ -42,7 +46,11 @@ public final class JetStreamProblems {
         return all;
     }
 
-    /** All problems: of the server, of stored streams and of those that {@code figures} tell of. */
+    /**
+     * All problems: of the server, of stored streams and of those that {@code figures} tell of.
+     *
+     * @hidden
+     */
     @API(status = API.Status.INTERNAL)
     public static List<JetStreamProblem> find(
             JetStreamView view,
@@ -59,7 +67,11 @@ public final class JetStreamProblems {
         return problems;
     }
 
-    /** What keeps the server from being current with the meta group, or else with the streams that {@code wanted} asks for. */
+    /**
+     * What keeps the server from being current with the meta group, or else with the streams that {@code wanted} asks for.
+     *
+     * @hidden
+     */
     @API(status = API.Status.INTERNAL)
     public static List<JetStreamProblem> ofCluster(
             @Nullable ClusterFigures cluster, BiPredicate<String, String> wanted) {
@@ -79,7 +91,11 @@ public final class JetStreamProblems {
         return problems;
     }
 
-    /** What a restart may mend. */
+    /**
+     * What a restart may mend.
+     *
+     * @hidden
+     */
     @API(status = API.Status.INTERNAL)
     public static List<JetStreamProblem> failedWrites(JetStream engine) {
         return engine.failures().stream()
@@ -88,6 +104,7 @@ public final class JetStreamProblems {
                 .toList();
     }
 
+    /** @hidden */
     @API(status = API.Status.INTERNAL)
     public static List<JetStreamProblem> fullDisk(Collection<LaneFigures> lanes) {
         return lanes.stream().anyMatch(lane -> lane.journal().full())
@@ -96,7 +113,11 @@ public final class JetStreamProblems {
                 : List.of();
     }
 
-    /** The stored streams that are not served because they cannot be read; of those that {@code wanted} asks for. */
+    /**
+     * The stored streams that are not served because they cannot be read; of those that {@code wanted} asks for.
+     *
+     * @hidden
+     */
     @API(status = API.Status.INTERNAL)
     public static List<JetStreamProblem> unreadable(JetStream engine, BiPredicate<String, String> wanted) {
         List<JetStreamProblem> problems = new ArrayList<>();
@@ -112,7 +133,11 @@ public final class JetStreamProblems {
         return problems;
     }
 
-    /** Streams that are served, but not as they should be. */
+    /**
+     * Streams that are served, but not as they should be.
+     *
+     * @hidden
+     */
     @API(status = API.Status.INTERNAL)
     public static List<JetStreamProblem> ofStreams(Map<StreamEntry, StreamFigures> figures) {
         List<JetStreamProblem> problems = new ArrayList<>();
@@ -137,7 +162,11 @@ public final class JetStreamProblems {
         }
     }
 
-    /** A lane that does not answer. */
+    /**
+     * A lane that does not answer.
+     *
+     * @hidden
+     */
     @API(status = API.Status.INTERNAL)
     public static JetStreamProblem silent(String lane) {
         return JetStreamProblem.ofServer(

@@ -20,6 +20,7 @@ import java.util.Map;
  * @param accounts streams and consumers by account
  * @param lanes the lanes that answered, by number
  * @param problems how many there are
+ * @hidden
  */
 public record JetStreamSurvey(
         Sums sums,
@@ -31,13 +32,25 @@ public record JetStreamSurvey(
     public static final JetStreamSurvey NONE =
             new JetStreamSurvey(Sums.NONE, Map.of(), Map.of(), Map.of(), Map.of(), 0);
 
-    /** A stream by its names. */
+    /**
+     * A stream by its names.
+     *
+     * @hidden
+     */
     public record StreamKey(String account, String stream) {}
 
-    /** A consumer by its names. */
+    /**
+     * A consumer by its names.
+     *
+     * @hidden
+     */
     public record ConsumerKey(String account, String stream, String consumer) {}
 
-    /** Sums over streams. */
+    /**
+     * Sums over streams.
+     *
+     * @hidden
+     */
     public record Sums(int streams, int consumers, long messages, long bytes) {
         public static final Sums NONE = new Sums(0, 0, 0, 0);
 
@@ -47,7 +60,11 @@ public record JetStreamSurvey(
         }
     }
 
-    /** What is measured of a consumer. */
+    /**
+     * What is measured of a consumer.
+     *
+     * @hidden
+     */
     public record ConsumerFigures(long pending, long ackPending, long redelivered, long waiting) {
         private static ConsumerFigures of(ConsumerInfo info) {
             return new ConsumerFigures(

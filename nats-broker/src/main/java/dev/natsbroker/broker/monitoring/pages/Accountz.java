@@ -8,7 +8,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** The page {@code /accountz}: the names of all accounts, or one account in detail. */
+/**
+ * The page {@code /accountz}: the names of all accounts, or one account in detail.
+ *
+ * @hidden
+ */
 public record Accountz(
         String serverId,
         Instant now,
@@ -48,6 +52,7 @@ public record Accountz(
      * Where a mapping leads.
      *
      * @param weight the percentage up to and with this destination
+     * @hidden
      */
     public record Destination(
             String subject, int weight, @OmitEmpty @Nullable String cluster) {}

@@ -112,6 +112,7 @@ public final class MonitoringPages implements Pages {
         return render(named(path), Query.parse(query), () -> requests.count(named(path)));
     }
 
+    /** @hidden */
     @Override
     @API(status = API.Status.INTERNAL)
     public @Nullable Page render(String path, Query query) {
