@@ -61,6 +61,7 @@
     <spring-modulith.version>2.1.1</spring-modulith.version>
     <!-- The last release train for Spring Boot 4.1. -->
     <spring-cloud.version>2025.1.5</spring-cloud.version>
+    <apiguardian.version>1.1.2</apiguardian.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <!-- RatisInternals names members of this version that are not public: read it before you raise this. -->
     <ratis.version>3.3.0</ratis.version>
@@ -201,6 +202,11 @@
         <groupId>io.nats</groupId>
         <artifactId>jnats</artifactId>
         <version>${jnats.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apiguardian</groupId>
+        <artifactId>apiguardian-api</artifactId>
+        <version>${apiguardian.version}</version>
       </dependency>
       <dependency>
         <groupId>at.favre.lib</groupId>

@@ -154,7 +154,7 @@
       <id>kotlin-tests</id>
       <activation>
         <property>
-          <name>!maven.test.skip</name>
+          <name>!skipTests</name>
         </property>
       </activation>
       <build>

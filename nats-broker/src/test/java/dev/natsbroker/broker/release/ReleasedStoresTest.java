@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.release;
 
-import static dev.natsbroker.broker.release.StoreContents.TIMEOUT;
 import static dev.natsbroker.broker.release.StoreContents.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +10,7 @@ import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
+import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.ServerLog;
 import io.nats.client.Connection;
 import io.nats.client.Message;
@@ -77,21 +77,21 @@ class ReleasedStoresTest {
 
     private static void assertThatWorkContinues(StoreContents client) throws Exception {
         Connection connection = client.connection();
-        byte[] stored = connection.request("orders.1", new byte[1], TIMEOUT).getData();
+        byte[] stored = connection.request("orders.1", new byte[1], Await.LIMIT).getData();
         assertThat(GoJson.tree(stored).path("seq").asLong()).isEqualTo(41);
 
         // A rejected message comes again only if it was pending.
         for (long sequence : List.of(3L, 8L, 13L, 18L)) {
             String subject = "$JS.ACK.ORDERS.all.1." + sequence + '.' + (sequence - 1) + ".0.0";
-            assertThat(connection.request(subject, "-NAK".getBytes(UTF_8), TIMEOUT))
+            assertThat(connection.request(subject, "-NAK".getBytes(UTF_8), Await.LIMIT))
                     .isNotNull();
         }
         Subscription inbox = connection.subscribe(connection.createInbox());
         connection.publish("$JS.API.CONSUMER.MSG.NEXT.ORDERS.all", inbox.getSubject(), "5".getBytes(UTF_8));
         for (long sequence : List.of(3L, 8L, 13L, 18L, 21L)) {
-            Message message = inbox.nextMessage(TIMEOUT);
+            Message message = inbox.nextMessage(Await.LIMIT);
             assertThat(message.getData()).asString(UTF_8).isEqualTo("order " + sequence);
-            message.ackSync(TIMEOUT);
+            message.ackSync(Await.LIMIT);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.release;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import io.nats.client.Message;
@@ -13,19 +14,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
 import tools.jackson.databind.JsonNode;
 
 /** Reads all that JetStream holds as a client does, so that servers of different versions can be compared. */
 record StoreContents(Connection connection) implements AutoCloseable {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final int NO_MESSAGE = 10037;
 
     static StoreContents at(String url) throws IOException, InterruptedException {
         return new StoreContents(Nats.connect(Options.builder()
                 .server(url)
-                .connectionTimeout(TIMEOUT)
+                .connectionTimeout(Await.LIMIT)
                 .noReconnect()
                 .errorListener(new ErrorListener() {})
                 .build()));
@@ -117,19 +116,8 @@ record StoreContents(Connection connection) implements AutoCloseable {
         });
     }
 
-    /** The result of the first call that throws no {@link IOException}. */
-    static <T> T eventually(Callable<T> call) throws Exception {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
-        while (true) {
-            try {
-                return call.call();
-            } catch (IOException e) {
-                if (System.nanoTime() - end > 0) {
-                    throw e;
-                }
-                LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-            }
-        }
+    static <T> T eventually(Callable<T> call) {
+        return Await.success(() -> "the server answers", call);
     }
 
     @Override

@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.release;
 
-import static dev.natsbroker.broker.release.StoreContents.TIMEOUT;
 import static dev.natsbroker.broker.release.StoreContents.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
 import io.nats.client.JetStream;
 import io.nats.client.KeyValue;
@@ -125,9 +125,9 @@ final class StoreRecorder implements AutoCloseable {
         connection.publish(
                 "$JS.API.CONSUMER.MSG.NEXT." + consumer, inbox.getSubject(), ("" + messages).getBytes(UTF_8));
         for (int i = 0; i < messages; i++) {
-            Message message = inbox.nextMessage(TIMEOUT);
+            Message message = inbox.nextMessage(Await.LIMIT);
             if (message.metaData().streamSequence() % 5 != 3) {
-                message.ackSync(TIMEOUT);
+                message.ackSync(Await.LIMIT);
             }
         }
     }

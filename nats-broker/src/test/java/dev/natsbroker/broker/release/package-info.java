@@ -3,3 +3,4 @@
 package dev.natsbroker.broker.release;
 
 import org.jspecify.annotations.NullMarked;
+

@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.runtime;
 
 import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -24,7 +26,23 @@ public final class Await {
         until(() -> what, condition);
     }
 
-    /** The same, with a description that is made when the limit is reached. */
+    /** The result of the first call that does not throw, as for an application that tries again. */
+    public static <T> T success(Supplier<String> what, Callable<T> call) {
+        AtomicReference<T> result = new AtomicReference<>();
+        AtomicReference<Exception> failure = new AtomicReference<>();
+        until(() -> what.get() + "\nThe last failure: " + failure.get(), () -> {
+            try {
+                result.set(call.call());
+                return true;
+            } catch (Exception e) {
+                failure.set(e);
+                return false;
+            }
+        });
+        return result.get();
+    }
+
+    /** Like {@link #until(String, BooleanSupplier)}, with a description that is made when the limit is reached. */
     public static void until(Supplier<String> what, BooleanSupplier condition) {
         long start = System.nanoTime();
         long pause = FIRST_PAUSE_NANOS;

@@ -28,7 +28,6 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
@@ -163,25 +162,21 @@ final class ReplicatedCluster implements AutoCloseable {
 
     /** A condition that throws is not true yet. */
     void await(String what, Callable<Boolean> condition) {
-        AtomicReference<Exception> last = new AtomicReference<>();
-        Await.until(() -> what + "; the last failure: " + last.get() + "\n" + String.join("\n", log), () -> {
-            try {
-                return condition.call();
-            } catch (Exception e) {
-                last.set(e);
-                return false;
+        Await.success(() -> withLog(what), () -> {
+            if (!condition.call()) {
+                throw new IllegalStateException("false");
             }
+            return true;
         });
     }
 
-    /** The result of the first call that does not throw, as for an application that tries again. */
+    /** The result of the first call that does not throw. */
     <T> T retry(Callable<T> call) {
-        AtomicReference<T> result = new AtomicReference<>();
-        await("a call to succeed", () -> {
-            result.set(call.call());
-            return true;
-        });
-        return result.get();
+        return Await.success(() -> withLog("a call succeeds"), call);
+    }
+
+    private String withLog(String what) {
+        return what + "\n" + String.join("\n", log);
     }
 
     ClusterClient connect(String server) {
