@@ -30,7 +30,7 @@ final class PackageTable {
         row("transaction", "support", "support.converter");
         row("reactive", "core", "kv", "object", "support.converter");
         row("topology", "core");
-        row("listener.method", "core", "support.converter");
+        row("listener.method", "core", "support", "support.converter");
         row("listener", "event", "listener.method", "core", "observation", "support", "support.converter");
         row("listener.jetstream", "listener", "listener.method", "topology", "core", "support", "support.converter");
         row("listener.kv", "listener.jetstream", "listener", "listener.method", "kv", "core", "support.converter");
