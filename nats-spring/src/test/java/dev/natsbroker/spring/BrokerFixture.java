@@ -1,11 +1,20 @@
 package dev.natsbroker.spring;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.ManualClock;
+import dev.natsbroker.spring.core.ConnectionSettings;
 import dev.natsbroker.spring.core.NatsConnectionException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
+import dev.natsbroker.spring.core.StartupMode;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
+import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.netty.channel.Channel;
@@ -14,11 +23,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -30,18 +40,46 @@ import org.springframework.util.FileSystemUtils;
  * stores, so each takes names of its own.
  */
 public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    /** Settings of a factory that tries again soon, and waits as long as a busy machine takes. */
+    public static final ConnectionSettings SETTINGS =
+            new ConnectionSettings(StartupMode.BACKGROUND, LIMIT, Duration.ofMillis(20), LIMIT);
 
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
     private final List<Channel> channels = new CopyOnWriteArrayList<>();
+    private final @Nullable ManualClock clock;
+    private ReservedPort port;
     private Path store;
     private NatsBroker broker;
     private @Nullable Connection client;
 
+    /** A broker in real time. */
+    public BrokerFixture() {
+        this(null);
+    }
+
+    private BrokerFixture(@Nullable ManualClock clock) {
+        this.clock = clock;
+    }
+
+    /** A broker whose time stands still until a test moves it. Its streams are best kept in memory. */
+    public static BrokerFixture inVirtualTime() {
+        return new BrokerFixture(new ManualClock(Instant.parse("2026-01-01T00:00:00Z")));
+    }
+
     @Override
     public void beforeAll(ExtensionContext context) throws IOException {
         store = Files.createTempDirectory("nats-spring");
-        start(0);
+        port = new ReservedPort();
+        start();
+    }
+
+    /** The broker's clock, once its loops have finished what they were doing: an answer may leave before its timer is set. */
+    public ManualClock clock() {
+        broker.view()
+                .loops()
+                .forEach(loop -> CompletableFuture.runAsync(() -> {}, loop).join());
+        return Objects.requireNonNull(clock, "The broker runs in real time");
     }
 
     /** The broker in use. */
@@ -64,16 +102,13 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
 
     /** Starts the broker again on the port that it had, and waits until the connections made here are back. */
     public void restart() {
-        start(broker.port());
+        start();
         awaitConnections(status -> status == Connection.Status.CONNECTED || status == Connection.Status.CLOSED);
     }
 
     /** A client that has not seen the end of its socket yet says that it is connected, and what it sends then is lost. */
     private void awaitConnections(Predicate<Connection.Status> wanted) {
-        Awaitility.await()
-                .pollInSameThread()
-                .pollInterval(Duration.ofMillis(5))
-                .atMost(Duration.ofSeconds(60))
+        await().pollInSameThread()
                 .until(() -> connections.stream().map(Connection::getStatus).allMatch(wanted));
     }
 
@@ -89,15 +124,14 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
 
     /** A connection that is closed after the tests of the class. */
     public Connection connect() {
-        return connect("test", PATIENCE);
+        return connect("test");
     }
 
-    private Connection connect(String name, Duration timeout) {
+    private Connection connect(String name) {
         try {
-            Connection connection = Nats.connect(new Options.Builder(options())
-                    .connectionName(name)
-                    .connectionTimeout(timeout)
-                    .build());
+            Connection connection = Nats.connect(
+                    new Options.Builder(options()).connectionName(name).build());
+
             connections.add(connection);
             return connection;
         } catch (IOException e) {
@@ -121,8 +155,9 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
         return Options.builder()
                 .server(url())
                 .reconnectWait(Duration.ofMillis(20))
+                .reconnectJitter(Duration.ofMillis(1))
                 .maxReconnects(-1)
-                .connectionTimeout(PATIENCE)
+                .connectionTimeout(LIMIT)
                 .errorListener(new ErrorListener() {})
                 .build();
     }
@@ -134,12 +169,18 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
 
     /** The same with a name. */
     public NatsConnectionFactory connectionFactory(String name) {
-        return factoryOf(name, connect(name, PATIENCE));
+        return factoryOf(name, connect(name));
     }
 
-    /** A factory for tests that wait until a request has timed out. */
-    public NatsConnectionFactory impatientConnectionFactory() {
-        return factoryOf("default", connect("default", Duration.ofSeconds(5)));
+    /** The reply to a request that is repeated until a listener, which may still be subscribing, has answered it. */
+    public String askUntilAnswered(String subject, String payload) {
+        Connection asking = client();
+        CompletableFuture<Message> first = new CompletableFuture<>();
+        await().until(() -> {
+            asking.requestWithTimeout(subject, payload.getBytes(UTF_8), LIMIT).thenAccept(first::complete);
+            return first.isDone();
+        });
+        return new String(first.join().getData(), UTF_8);
     }
 
     private static NatsConnectionFactory factoryOf(String name, Connection connection) {
@@ -174,14 +215,18 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
         connections.clear();
         client = null;
         stop();
+        port.close();
         FileSystemUtils.deleteRecursively(store);
     }
 
-    private void start(int port) {
+    private void start() {
         broker = NatsBroker.builder()
+                .clock(clock == null ? BrokerClock.system() : clock)
                 .options(BrokerOptions.builder()
                         .host("127.0.0.1")
-                        .port(port)
+                        .port(port.number())
+                        // Clients answer in real time: jumps of the clock must not make them look dead.
+                        .timing(timing -> timing.pingInterval(Duration.ofDays(365)))
                         .jetStream(jetStream -> jetStream.enabled(true).storeDirectory(store))
                         .build())
                 .intercept((channel, client) -> channels.add(channel))
@@ -189,8 +234,8 @@ public final class BrokerFixture implements BeforeAllCallback, AfterAllCallback 
     }
 
     private void assertStopped() throws InterruptedException {
-        if (!broker.awaitStopped(Duration.ofSeconds(10))) {
-            throw new AssertionError("The broker has not stopped within 10 s");
+        if (!broker.awaitStopped(LIMIT)) {
+            throw new AssertionError("The broker has not stopped within " + LIMIT);
         }
     }
 }

@@ -1,11 +1,13 @@
 package dev.natsbroker.spring;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.natsbroker.spring.core.NatsTemplate;
 import dev.natsbroker.spring.exchange.NatsExchange;
 import dev.natsbroker.spring.exchange.NatsExchangeProxyFactory;
+import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -43,7 +45,8 @@ class PackagePrivateExchangeTest {
                 .subscribe(
                         "greet.one",
                         message -> message.getConnection().publish(message.getReplyTo(), message.getData()));
-        NatsTemplate template = new NatsTemplate(nats.connectionFactory(), new PayloadConverters());
+        NatsTemplate template =
+                new NatsTemplate(nats.connectionFactory(), new PayloadConverters(), LIMIT, SendObservations.NONE);
 
         // when
         Greeter greeter = new NatsExchangeProxyFactory(template).createClient(Greeter.class);

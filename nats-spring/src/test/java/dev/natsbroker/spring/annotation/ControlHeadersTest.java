@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.annotation;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.BrokerFixture;
@@ -7,7 +8,6 @@ import io.nats.client.Subscription;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.impl.Headers;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +20,6 @@ import org.springframework.messaging.support.MessageBuilder;
 
 /** A sender does not steer a listener, nor whatever the listener hands its message to. */
 class ControlHeadersTest {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final byte[] PAYLOAD = {1};
 
     @RegisterExtension

@@ -1,8 +1,8 @@
 package dev.natsbroker.spring.annotation;
 
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.core.NatsHeaders;
@@ -80,13 +80,11 @@ class JetStreamListenerTest {
     }
 
     private static void awaitHandled(Object... expected) {
-        await().atMost(Duration.ofSeconds(5))
-                .pollInterval(Duration.ofMillis(5))
-                .untilAsserted(() -> assertThat(HANDLED).containsExactly(expected));
+        await().untilAsserted(() -> assertThat(HANDLED).containsExactly(expected));
     }
 
     private void awaitStored(String stream, long count) {
-        await().atMost(Duration.ofSeconds(5)).pollInterval(Duration.ofMillis(5)).until(() -> stored(stream) == count);
+        await().until(() -> stored(stream) == count);
     }
 
     private long stored(String stream) throws Exception {
@@ -107,6 +105,7 @@ class JetStreamListenerTest {
                 subjects = "orders.{country}.created",
                 deadLetter = "dead.{stream}.{consumer}",
                 retryDelay = "10ms",
+                ackWait = "1h",
                 maxAttempts = "2",
                 terminal = UnsupportedOperationException.class)
         void on(
@@ -200,7 +199,12 @@ class JetStreamListenerTest {
     static class Results {
         private final Queue<String> failOnce = new ConcurrentLinkedQueue<>(List.of("b"));
 
-        @JetStreamListener(stream = "ORDERS", consumer = "results", subjects = "orders.{id}", retryDelay = "10ms")
+        @JetStreamListener(
+                stream = "ORDERS",
+                consumer = "results",
+                subjects = "orders.{id}",
+                retryDelay = "10ms",
+                ackWait = "1h")
         @SendTo("results.{id}")
         String on(String payload, @Header(NatsHeaders.DELIVERY) long delivery) {
             return payload + " done " + delivery;
@@ -211,7 +215,12 @@ class JetStreamListenerTest {
             return CompletableFuture.runAsync(() -> HANDLED.add(payload));
         }
 
-        @JetStreamListener(stream = "ORDERS", consumer = "mono", subjects = "orders.b", retryDelay = "10ms")
+        @JetStreamListener(
+                stream = "ORDERS",
+                consumer = "mono",
+                subjects = "orders.b",
+                retryDelay = "10ms",
+                ackWait = "1h")
         @SendTo("results.mono")
         Mono<Message<String>> mono(Message<String> message) {
             return failOnce.remove(message.getPayload())
@@ -232,8 +241,7 @@ class JetStreamListenerTest {
 
             // then
             awaitStored("RESULTS", 3);
-            await().atMost(Duration.ofSeconds(5))
-                    .untilAsserted(() -> assertThat(HANDLED).contains("a done 1", "b done 1", "mono"));
+            await().untilAsserted(() -> assertThat(HANDLED).contains("a done 1", "b done 1", "mono"));
             var stored = connection.jetStreamManagement().getLastMessage("RESULTS", "results.a");
             assertThat(stored.getHeaders().getFirst("Nats-Msg-Id")).isEqualTo("ORDERS.results.1.0");
             assertThat(connection
@@ -251,7 +259,7 @@ class JetStreamListenerTest {
                 consumer = "payloads",
                 batch = true,
                 batchSize = "4",
-                batchWait = "300ms",
+                batchWait = "1h",
                 deadLetter = "dead.batches")
         void payloads(@Valid List<Order> orders, @Header(NatsHeaders.STREAM) String stream) {
             HANDLED.add(stream + orders.stream().map(Order::id).toList());
@@ -310,9 +318,8 @@ class JetStreamListenerTest {
         try (ListenerContext context = ListenerContext.start(nats, Tombstones.class)) {
             // then
             awaitStored("DEAD", 1);
-            await().atMost(Duration.ofSeconds(5))
-                    .untilAsserted(() -> assertThat(HANDLED)
-                            .containsExactlyInAnyOrder("one null", "many [null]", "typed [null]", "text []"));
+            await().untilAsserted(() -> assertThat(HANDLED)
+                    .containsExactlyInAnyOrder("one null", "many [null]", "typed [null]", "text []"));
         }
     }
 
@@ -355,7 +362,7 @@ class JetStreamListenerTest {
                 consumer = "fussy",
                 batch = true,
                 batchSize = "3",
-                batchWait = "300ms",
+                batchWait = "1h",
                 deadLetter = "dead.fussy")
         void payloads(List<Fussy> elements) {
             HANDLED.add(elements.stream().map(Fussy::id).toList());
@@ -399,8 +406,7 @@ class JetStreamListenerTest {
         // when
         try (ListenerContext context = ListenerContext.start(nats, NativeBatches.class)) {
             // then
-            await().atMost(Duration.ofSeconds(5))
-                    .untilAsserted(() -> assertThat(HANDLED).containsExactlyInAnyOrder("orders.a", "orders.ax"));
+            await().untilAsserted(() -> assertThat(HANDLED).containsExactlyInAnyOrder("orders.a", "orders.ax"));
         }
     }
 
@@ -415,7 +421,7 @@ class JetStreamListenerTest {
                 concurrency = "2",
                 prefetch = "7",
                 deliverPolicy = DeliverPolicy.New,
-                ackWait = "9s",
+                ackWait = "9m",
                 maxAckPending = "12",
                 maxDeliver = "3",
                 headersOnly = "true",
@@ -424,13 +430,13 @@ class JetStreamListenerTest {
                 description = "all of it",
                 provision = Provision.UPDATE,
                 progress = "false",
-                confirmTimeout = "1s",
-                shutdownTimeout = "1s",
+                confirmTimeout = "2m",
+                shutdownTimeout = "2m",
                 startupFailurePolicy = StartupFailurePolicy.STOP,
                 retryInterval = "20ms",
                 retryMultiplier = "1.5",
                 retryMaxDelay = "2s",
-                timeout = "4s")
+                timeout = "4m")
         void on(String payload, Ack ack) {
             HANDLED.add("payload:" + payload);
             ack.ackSync();
@@ -453,7 +459,7 @@ class JetStreamListenerTest {
             assertThat(consumer.getFilterSubjects()).containsExactly("orders.a", "orders.b");
             assertThat(consumer.getDeliverGroup()).isEqualTo("workers");
             assertThat(consumer.getDeliverPolicy()).isEqualTo(DeliverPolicy.New);
-            assertThat(consumer.getAckWait()).isEqualTo(Duration.ofSeconds(9));
+            assertThat(consumer.getAckWait()).isEqualTo(Duration.ofMinutes(9));
             assertThat(consumer.getMaxAckPending()).isEqualTo(12);
             assertThat(consumer.getMaxDeliver()).isEqualTo(3);
             assertThat(consumer.isHeadersOnly()).isTrue();

@@ -1,8 +1,9 @@
 package dev.natsbroker.spring.annotation;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.core.NatsHeaders;
@@ -13,7 +14,6 @@ import io.nats.client.KeyValue;
 import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.KeyValueOperation;
 import io.nats.client.api.StorageType;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -54,9 +54,7 @@ class KeyValueListenerTest {
     }
 
     private static void awaitSeen(String... expected) {
-        await().atMost(Duration.ofSeconds(10))
-                .pollInterval(Duration.ofMillis(5))
-                .untilAsserted(() -> assertThat(SEEN).containsExactly(expected));
+        await().untilAsserted(() -> assertThat(SEEN).containsExactly(expected));
     }
 
     record Limit(int max) {}
@@ -172,7 +170,7 @@ class KeyValueListenerTest {
             // when
             nats.stop();
             nats.restart();
-            await().atMost(Duration.ofSeconds(10)).until(() -> connection.getStatus() == Connection.Status.CONNECTED);
+            await().until(() -> connection.getStatus() == Connection.Status.CONNECTED);
             bucket.put("a", "2");
 
             // then
@@ -188,7 +186,7 @@ class KeyValueListenerTest {
             context.container().pause();
             bucket.put("a", "1");
             bucket.put("a", "2");
-            connection.flush(Duration.ofSeconds(5));
+            connection.flush(LIMIT);
             assertThat(SEEN).isEmpty();
             context.container().resume();
 

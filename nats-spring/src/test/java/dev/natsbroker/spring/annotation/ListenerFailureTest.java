@@ -1,8 +1,9 @@
 package dev.natsbroker.spring.annotation;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -14,11 +15,13 @@ import dev.natsbroker.spring.core.RemoteErrorException;
 import dev.natsbroker.spring.listener.ErrorReplyException;
 import dev.natsbroker.spring.listener.ListenerExecutionException;
 import dev.natsbroker.spring.listener.ListenerTimeoutException;
+import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.NatsListenerErrorHandler;
 import dev.natsbroker.spring.listener.method.InvalidPayloadException;
 import dev.natsbroker.spring.listener.method.MissingHeaderException;
 import dev.natsbroker.spring.listener.method.UnreadableHeaderException;
 import dev.natsbroker.spring.listener.method.UnreadablePayloadException;
+import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
@@ -27,7 +30,7 @@ import jakarta.validation.Valid;
 import jakarta.validation.constraints.Positive;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -84,8 +87,8 @@ class ListenerFailureTest {
 
     private static Message request(String subject, String payload) throws Exception {
         return nats.client()
-                .requestWithTimeout(subject, payload.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(5))
-                .get(5, TimeUnit.SECONDS);
+                .requestWithTimeout(subject, payload.getBytes(StandardCharsets.UTF_8), LIMIT)
+                .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static String error(String subject, String payload) throws Exception {
@@ -247,14 +250,25 @@ class ListenerFailureTest {
         // then
         await().untilAsserted(() -> assertThat(logged.list)
                 .anySatisfy(event -> assertThat(event.getFormattedMessage()).contains("nobody asked")));
-        assertThat(inbox.nextMessage(Duration.ofMillis(20))).isNull();
+        // and: the marker leaves on the listener's connection, behind all that the listener has sent
+        NatsListenerContainer container = context().registry().getContainers().stream()
+                .filter(each -> each.getSources().contains("fail.void.x"))
+                .findFirst()
+                .orElseThrow();
+        container.stop();
+        container
+                .getConnectionFactory()
+                .getConnection()
+                .publish("_INBOX.ack", "marker".getBytes(StandardCharsets.UTF_8));
+        assertThat(inbox.nextMessage(LIMIT).getData()).asString().isEqualTo("marker");
     }
 
     @Test
     void shouldGiveCallersATypedException() {
         // given
         start(Failing.class);
-        NatsTemplate template = new NatsTemplate(nats.connectionFactory(), new PayloadConverters());
+        NatsTemplate template =
+                new NatsTemplate(nats.connectionFactory(), new PayloadConverters(), LIMIT, SendObservations.NONE);
 
         // then
         assertThatExceptionOfType(RemoteErrorException.class)
@@ -348,9 +362,8 @@ class ListenerFailureTest {
 
     private static void send(Headers headers, String payload) throws Exception {
         nats.client()
-                .requestWithTimeout(
-                        "handled.valid", headers, payload.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(5))
-                .get(5, TimeUnit.SECONDS);
+                .requestWithTimeout("handled.valid", headers, payload.getBytes(StandardCharsets.UTF_8), LIMIT)
+                .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test
@@ -411,12 +424,13 @@ class ListenerFailureTest {
         assertThat(error("slow.stubborn", "")).startsWith("504 Listener '");
         assertThat(error("slow.async", "")).startsWith("504 Listener '");
         assertThat(listener.never).isCancelled();
-        assertThat(listener.interrupted.await(1, TimeUnit.SECONDS)).isTrue();
-        // and: the listener goes on
-        assertThat(new String(request("slow.sleep", "fast").getData(), StandardCharsets.UTF_8))
-                .isEqualTo("fast");
-        assertThat(new String(request("slow.async", "fast").getData(), StandardCharsets.UTF_8))
-                .isEqualTo("fast");
+        assertThat(listener.interrupted.await(LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
+        // and: the listener goes on, though a busy machine may be too slow even for a fast call
+        for (String subject : List.of("slow.sleep", "slow.async")) {
+            await().untilAsserted(() ->
+                    assertThat(request(subject, "fast").getData()).asString().isEqualTo("fast"));
+        }
         assertThat(logged.list)
                 .anySatisfy(
                         event -> assertThat(event.getThrowableProxy().getCause().getClassName())
@@ -439,7 +453,7 @@ class ListenerFailureTest {
         // given
         Limited listener = start(Limited.class);
         nats.client().publish("limited.x", new byte[0]);
-        assertThat(listener.begun.await(5, TimeUnit.SECONDS)).isTrue();
+        assertThat(listener.begun.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
 
         // when
         IntStream.range(0, 10).forEach(i -> nats.client().publish("limited.x", new byte[0]));

@@ -1,9 +1,10 @@
 package dev.natsbroker.spring.annotation;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.LogCapture;
@@ -76,7 +77,7 @@ class ListenerLifecycleTest {
 
     private static void publishSurely(String subject, String payload) throws Exception {
         publish(subject, payload);
-        nats.client().flush(Duration.ofSeconds(5));
+        nats.client().flush(LIMIT);
     }
 
     static class Recorder {
@@ -210,9 +211,8 @@ class ListenerLifecycleTest {
     }
 
     private static String ask(String subject) throws Exception {
-        Message reply = nats.client()
-                .requestWithTimeout(subject, new byte[0], Duration.ofSeconds(5))
-                .get(5, TimeUnit.SECONDS);
+        Message reply =
+                nats.client().requestWithTimeout(subject, new byte[0], LIMIT).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         return new String(reply.getData(), StandardCharsets.UTF_8);
     }
 
@@ -353,10 +353,12 @@ class ListenerLifecycleTest {
     @Test
     void shouldLetHandlersEndWhenStopped() throws Exception {
         // given
-        Working listener = start(Working.class);
-        CompletableFuture<Message> reply = nats.client().request("work.long", "1".getBytes(StandardCharsets.UTF_8));
+        context = ListenerContext.startWithoutShutdownTimeout(nats, Working.class);
+        Working listener = context.bean(Working.class);
+        CompletableFuture<Message> reply =
+                nats.client().requestWithTimeout("work.long", "1".getBytes(StandardCharsets.UTF_8), LIMIT);
         publishSurely("work.long", "2");
-        assertThat(listener.begun.await(5, TimeUnit.SECONDS)).isTrue();
+        assertThat(listener.begun.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
 
         // when
         CompletableFuture<Void> stopped =
@@ -365,9 +367,9 @@ class ListenerLifecycleTest {
         listener.goOn.countDown();
 
         // then: what had arrived is handled and answered
-        stopped.get(5, TimeUnit.SECONDS);
+        stopped.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         assertThat(listener.done).containsExactly("1", "2");
-        assertThat(new String(reply.get(5, TimeUnit.SECONDS).getData(), StandardCharsets.UTF_8))
+        assertThat(new String(reply.get(LIMIT.toSeconds(), TimeUnit.SECONDS).getData(), StandardCharsets.UTF_8))
                 .isEqualTo("1");
     }
 
@@ -419,7 +421,7 @@ class ListenerLifecycleTest {
             publishSurely("stubborn.a", "");
         }
         // The server has them all, but the short stop does not wait for those on their way to the listener.
-        own.container().getConnectionFactory().getConnection().flush(Duration.ofSeconds(5));
+        own.container().getConnectionFactory().getConnection().flush(LIMIT);
         await().until(() -> listener.begun.availablePermits() == concurrency);
 
         // when
@@ -452,7 +454,7 @@ class ListenerLifecycleTest {
         // given
         Working listener = start(Working.class);
         CompletableFuture<Message> lost = nats.client().request("work.restart", "1".getBytes(StandardCharsets.UTF_8));
-        assertThat(listener.begun.await(5, TimeUnit.SECONDS)).isTrue();
+        assertThat(listener.begun.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
 
         // when
         nats.stop();
@@ -460,12 +462,7 @@ class ListenerLifecycleTest {
         listener.goOn.countDown();
 
         // then
-        await().ignoreExceptions().untilAsserted(() -> {
-            Message reply = nats.client()
-                    .requestWithTimeout("work.restart", "2".getBytes(StandardCharsets.UTF_8), Duration.ofMillis(500))
-                    .get(1, TimeUnit.SECONDS);
-            assertThat(new String(reply.getData(), StandardCharsets.UTF_8)).isEqualTo("2");
-        });
+        assertThat(nats.askUntilAnswered("work.restart", "2")).isEqualTo("2");
         assertThat(listener.done).startsWith("1").contains("2");
         lost.cancel(true);
     }
@@ -479,11 +476,7 @@ class ListenerLifecycleTest {
         await().until(() -> factory.getConnection().getStatus() != Connection.Status.CONNECTED);
 
         // when
-        long begun = System.nanoTime();
-        context().close();
-
-        // then
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(3));
+        RoundTripWatch.assertNoRoundTrip(context()::close);
         nats.restart();
         await().until(() -> nats.client().getStatus() == Connection.Status.CONNECTED);
     }

@@ -1,24 +1,24 @@
 package dev.natsbroker.spring.annotation;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
-import dev.natsbroker.spring.core.ConnectionSettings;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsTemplate;
 import dev.natsbroker.spring.kv.KeyValueTemplate;
 import dev.natsbroker.spring.listener.ListenerState;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
+import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.Connection;
 import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -88,7 +88,7 @@ class ListenerRaceTest {
         context.registerBean(
                 "connectionFactory",
                 DefaultNatsConnectionFactory.class,
-                () -> new DefaultNatsConnectionFactory("default", nats::options, ConnectionSettings.DEFAULTS));
+                () -> new DefaultNatsConnectionFactory("default", nats::options, BrokerFixture.SETTINGS));
         context.register(Enabled.class, Listeners.class);
         context.refresh();
         return context.getBean(Listeners.class);
@@ -100,8 +100,7 @@ class ListenerRaceTest {
         Listeners listeners = start();
         NatsListenerEndpointRegistry registry = context.getBean(NatsListenerEndpointRegistry.class);
         ExecutorService threads = Executors.newFixedThreadPool(4);
-        long seed = Long.getLong("fuzz.seed", 1);
-        System.out.println("ListenerRaceTest fuzz.seed=" + seed);
+        long seed = seed();
 
         // when
         List<Future<?>> done = new ArrayList<>();
@@ -113,7 +112,7 @@ class ListenerRaceTest {
             nats.client().jetStream().publish("race.stream", ("s" + i).getBytes(StandardCharsets.UTF_8));
         }
         for (Future<?> each : done) {
-            each.get(60, TimeUnit.SECONDS);
+            each.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         }
         threads.shutdown();
         for (NatsListenerContainer container : registry.getContainers()) {
@@ -123,7 +122,7 @@ class ListenerRaceTest {
 
         // then: all run, none twice, and nothing of the stream is lost
         assertReceiving(listeners, "after the race");
-        await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             for (int i = 0; i < 200; i++) {
                 assertThat(listeners.received).contains("s" + i);
             }
@@ -132,7 +131,7 @@ class ListenerRaceTest {
         // when: the application is stopped and started, which makes another connection
         NatsConnectionFactory factory = context.getBean(NatsConnectionFactory.class);
         Connection before = factory.getConnection();
-        NatsTemplate template = new NatsTemplate(factory, new PayloadConverters());
+        NatsTemplate template = new NatsTemplate(factory, new PayloadConverters(), LIMIT, SendObservations.NONE);
         KeyValueTemplate buckets = new KeyValueTemplate(factory, new PayloadConverters());
         buckets.bucket("race", String.class).put("k", "before the restart");
         context.stop();
@@ -151,10 +150,17 @@ class ListenerRaceTest {
     /** The client library gives a connection up for good, e.g. when credentials are refused twice. */
     private void assertDeadConnectionIsFollowed(Listeners listeners, NatsConnectionFactory factory) throws Exception {
         factory.getConnection().close();
-        await().atMost(Duration.ofSeconds(20))
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(factory.getConnection().getStatus()).isEqualTo(Connection.Status.CONNECTED));
         assertReceiving(listeners, "after the connection was given up");
+    }
+
+    /** The system property {@code test.seed}: a number, or {@code random}. */
+    private static long seed() {
+        String given = System.getProperty("test.seed", "1");
+        long seed = given.equals("random") ? new Random().nextLong() : Long.parseLong(given);
+        System.out.println("ListenerRaceTest -Dtest.seed=" + seed);
+        return seed;
     }
 
     private static void actAtRandom(NatsListenerEndpointRegistry registry, Random random) {
@@ -171,14 +177,13 @@ class ListenerRaceTest {
     }
 
     private void assertReceiving(Listeners listeners, String text) throws Exception {
-        await().atMost(Duration.ofSeconds(20))
-                .untilAsserted(() -> assertThat(context.getBean(NatsListenerEndpointRegistry.class)
-                                .getContainers())
-                        .allMatch(each -> each.getState() == ListenerState.RUNNING));
+        await().untilAsserted(() -> assertThat(
+                        context.getBean(NatsListenerEndpointRegistry.class).getContainers())
+                .allMatch(each -> each.getState() == ListenerState.RUNNING));
         Connection client = nats.client();
         client.jetStream().publish("race.stream", ("stream " + text).getBytes(StandardCharsets.UTF_8));
         client.keyValue("race").put("k", "bucket " + text);
-        await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             client.publish("race.core", ("core " + text).getBytes(StandardCharsets.UTF_8));
             assertThat(listeners.received).contains("core " + text, "stream " + text, "bucket " + text);
         });

@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.annotation;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.BrokerFixture;
@@ -25,9 +27,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,11 +66,7 @@ class ListenerRestartTest {
                     () -> new DefaultNatsConnectionFactory(
                             "default",
                             nats::options,
-                            new ConnectionSettings(
-                                    StartupMode.BACKGROUND,
-                                    Duration.ofSeconds(5),
-                                    Duration.ofMillis(20),
-                                    Duration.ofSeconds(5))));
+                            new ConnectionSettings(StartupMode.BACKGROUND, LIMIT, Duration.ofMillis(20), LIMIT)));
             application.register(Listeners.class, StartedAgain.class);
         });
     }
@@ -127,10 +122,6 @@ class ListenerRestartTest {
         }
     }
 
-    private static ConditionFactory await() {
-        return Awaitility.await().atMost(Duration.ofSeconds(10)).pollInterval(Duration.ofMillis(10));
-    }
-
     private List<String> ids() {
         return context.registry().getContainers().stream()
                 .map(NatsListenerContainer::getId)
@@ -152,12 +143,7 @@ class ListenerRestartTest {
             assertThat(received)
                     .contains("core " + text, "pull " + text, "push " + text, "ordered " + text, "bucket " + text);
         });
-        await().ignoreExceptions()
-                .untilAsserted(() -> assertThat(client.request("again.service", payload)
-                                .get(1, TimeUnit.SECONDS)
-                                .getData())
-                        .asString()
-                        .isEqualTo("service " + text));
+        assertThat(nats.askUntilAnswered("again.service", text)).isEqualTo("service " + text);
     }
 
     @Test
@@ -244,20 +230,18 @@ class ListenerRestartTest {
         await().until(() -> used.getStatus() != Connection.Status.CONNECTED);
 
         // when
-        long begun = System.nanoTime();
-        context.registry().getContainers().forEach(NatsListenerContainer::pause);
 
-        // then
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(1));
+        RoundTripWatch.assertNoRoundTrip(
+                () -> context.registry().getContainers().forEach(NatsListenerContainer::pause));
 
         // when: the broker is back
         nats.restart();
         await().until(() -> used.getStatus() == Connection.Status.CONNECTED
                 && nats.client().getStatus() == Connection.Status.CONNECTED);
-        used.flush(Duration.ofSeconds(5));
+        used.flush(LIMIT);
         nats.client().publish("again.core", "lost".getBytes(StandardCharsets.UTF_8));
         nats.client().jetStream().publish("again.stream", "kept".getBytes(StandardCharsets.UTF_8));
-        used.flush(Duration.ofSeconds(5));
+        used.flush(LIMIT);
 
         // then: nobody receives
         Set<String> received = context.bean(Listeners.class).received;

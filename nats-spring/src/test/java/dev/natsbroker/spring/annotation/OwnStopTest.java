@@ -1,7 +1,8 @@
 package dev.natsbroker.spring.annotation;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.listener.ListenerState;
@@ -14,7 +15,6 @@ import io.nats.client.api.StreamConfiguration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -93,7 +93,7 @@ class OwnStopTest {
     }
 
     static class Streamed {
-        @JetStreamListener(id = "own", stream = "OWN", consumer = "own")
+        @JetStreamListener(id = "own", stream = "OWN", consumer = "own", shutdownTimeout = "1h")
         void on(String payload) {
             act();
         }
@@ -116,7 +116,7 @@ class OwnStopTest {
     }
 
     private static NatsListenerContainer start(Class<?> listener) {
-        context = ListenerContext.start(nats, listener);
+        context = ListenerContext.startWithoutShutdownTimeout(nats, listener);
         return context.registry().getContainer("own");
     }
 
@@ -166,7 +166,7 @@ class OwnStopTest {
 
         // then
         await().until(() -> calls.get() >= 1 && container.getState() == ListenerState.RUNNING);
-        nats.client().flush(java.time.Duration.ofSeconds(5));
+        nats.client().flush(LIMIT);
         await().until(() -> {
             send();
             return calls.get() >= 2;
@@ -187,7 +187,7 @@ class OwnStopTest {
         send();
 
         // then
-        await().atMost(5, TimeUnit.SECONDS).until(() -> {
+        await().until(() -> {
             send();
             return STATES.size() >= 2;
         });
@@ -204,7 +204,7 @@ class OwnStopTest {
         send();
 
         // then
-        await().atMost(5, TimeUnit.SECONDS).until(() -> !context.context().isActive());
+        await().until(() -> !context.context().isActive());
         assertThat(interrupted).isFalse();
     }
 }

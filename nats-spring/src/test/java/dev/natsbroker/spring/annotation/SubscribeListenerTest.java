@@ -1,8 +1,9 @@
 package dev.natsbroker.spring.annotation;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.config.NatsListenerContainerFactory;
@@ -75,8 +76,8 @@ class SubscribeListenerTest {
     private static io.nats.client.Message request(String subject, @Nullable Headers headers, String payload)
             throws Exception {
         return nats.client()
-                .requestWithTimeout(subject, headers, bytes(payload), Duration.ofSeconds(5))
-                .get(5, TimeUnit.SECONDS);
+                .requestWithTimeout(subject, headers, bytes(payload), LIMIT)
+                .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static String ask(String subject, String payload) throws Exception {
@@ -225,12 +226,13 @@ class SubscribeListenerTest {
         assertThat(reply.getHeaders().keySet()).containsExactlyInAnyOrder("Version", "Content-Type");
         assertThat(ask("reply.mono", "m")).isEqualTo("{\"id\":\"m\",\"total\":2}");
         // and
-        CompletableFuture<io.nats.client.Message> pending = nats.client().request("reply.stage", new byte[0]);
+        CompletableFuture<io.nats.client.Message> pending =
+                nats.client().requestWithTimeout("reply.stage", new byte[0], LIMIT);
         nats.client().publish("reply.void", "_INBOX.nobody", new byte[0]);
-        assertThat(listener.called.await(5, TimeUnit.SECONDS)).isTrue();
+        assertThat(listener.called.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(pending).isNotDone();
         listener.later.complete("late");
-        assertThat(text(pending.get(5, TimeUnit.SECONDS))).isEqualTo("late");
+        assertThat(text(pending.get(LIMIT.toSeconds(), TimeUnit.SECONDS))).isEqualTo("late");
     }
 
     @Test
@@ -239,18 +241,19 @@ class SubscribeListenerTest {
         start(Replying.class);
         Subscription out = nats.client().subscribe("forward.eu.out");
         Subscription all = nats.client().subscribe("forward.all");
-        nats.client().flush(Duration.ofSeconds(5));
+        nats.client().flush(LIMIT);
 
         // when
         nats.client().publish("forward.eu.in", bytes(""));
         nats.client().publish("forward.eu.in", bytes("x"));
 
         // then
-        assertThat(text(out.nextMessage(Duration.ofSeconds(5)))).isEqualTo("x!");
-        assertThat(text(all.nextMessage(Duration.ofSeconds(5)))).isEqualTo("x!");
+        assertThat(text(out.nextMessage(LIMIT))).isEqualTo("x!");
+        assertThat(text(all.nextMessage(LIMIT))).isEqualTo("x!");
         // and
         assertThat(ask("forward.eu.in", "y")).isEqualTo("y!");
-        assertThat(out.nextMessage(Duration.ofMillis(20))).isNull();
+        nats.client().publish("forward.eu.in", bytes("marker"));
+        assertThat(text(out.nextMessage(LIMIT))).isEqualTo("marker!");
     }
 
     static class Named {
@@ -377,7 +380,7 @@ class SubscribeListenerTest {
         @Subscribe(value = "concurrent.three", concurrency = "3")
         String three() throws InterruptedException {
             together.countDown();
-            return "" + together.await(5, TimeUnit.SECONDS);
+            return "" + together.await(LIMIT.toSeconds(), TimeUnit.SECONDS);
         }
 
         @Subscribe("concurrent.ordered")
@@ -412,12 +415,12 @@ class SubscribeListenerTest {
 
         // when
         List<CompletableFuture<io.nats.client.Message>> replies = java.util.stream.IntStream.range(0, 3)
-                .mapToObj(i -> nats.client().request("concurrent.three", new byte[0]))
+                .mapToObj(i -> nats.client().requestWithTimeout("concurrent.three", new byte[0], LIMIT))
                 .toList();
 
         // then
         for (CompletableFuture<io.nats.client.Message> reply : replies) {
-            assertThat(text(reply.get(5, TimeUnit.SECONDS))).isEqualTo("true");
+            assertThat(text(reply.get(LIMIT.toSeconds(), TimeUnit.SECONDS))).isEqualTo("true");
         }
         // and: asynchronous results keep the order, too
         for (int i = 0; i < 5; i++) {

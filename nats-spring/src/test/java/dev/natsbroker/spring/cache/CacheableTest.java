@@ -1,5 +1,8 @@
 package dev.natsbroker.spring.cache;
 
+import static dev.natsbroker.spring.Wait.BRIEF;
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,6 +10,8 @@ import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.core.NatsConnectionException;
 import dev.natsbroker.spring.kv.KeyValueTemplate;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
+import io.nats.client.KeyValueOptions;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -20,6 +25,7 @@ import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.util.backoff.FixedBackOff;
 
 class CacheableTest {
     @RegisterExtension
@@ -56,9 +62,19 @@ class CacheableTest {
         NatsCacheManager natsCacheManager() {
             PayloadConverters converters = new PayloadConverters();
             return new NatsCacheManager(
-                    new KeyValueTemplate(nats.impatientConnectionFactory(), converters),
+                    new KeyValueTemplate(
+                            nats.connectionFactory(),
+                            converters,
+                            new FixedBackOff(),
+                            KeyValueOptions.builder()
+                                    .jsRequestTimeout(timeout())
+                                    .build()),
                     converters,
                     NatsCacheConfiguration.defaults());
+        }
+
+        Duration timeout() {
+            return LIMIT;
         }
 
         @Override
@@ -68,7 +84,15 @@ class CacheableTest {
     }
 
     @Configuration(proxyBeanMethods = false)
-    static class Tolerant extends Application {
+    static class Impatient extends Application {
+        @Override
+        Duration timeout() {
+            return BRIEF;
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class Tolerant extends Impatient {
         @Override
         public CacheErrorHandler errorHandler() {
             return new LoggingCacheErrorHandler();
@@ -96,10 +120,10 @@ class CacheableTest {
     void shouldLeaveErrorsToTheErrorHandler() throws Exception {
         // given
         try (AnnotationConfigApplicationContext tolerant = new AnnotationConfigApplicationContext(Tolerant.class);
-                AnnotationConfigApplicationContext strict = new AnnotationConfigApplicationContext(Application.class)) {
+                AnnotationConfigApplicationContext strict = new AnnotationConfigApplicationContext(Impatient.class)) {
             Prices tolerantPrices = tolerant.getBean(Prices.class);
             Prices strictPrices = strict.getBean(Prices.class);
-            assertThat(tolerantPrices.synchronised("warm up")).isNotNull();
+            await().until(() -> tolerantPrices.synchronised("warm up").equals(tolerantPrices.synchronised("warm up")));
 
             // when
             nats.stop();

@@ -1,10 +1,11 @@
 package dev.natsbroker.spring.cache;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
-import dev.natsbroker.spring.ManualBroker;
+import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.kv.KeyValueTemplate;
 import dev.natsbroker.spring.support.converter.JacksonConverter;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
@@ -28,7 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 class NatsCacheTest {
     @RegisterExtension
-    static final ManualBroker nats = new ManualBroker();
+    static final BrokerFixture nats = BrokerFixture.inVirtualTime();
 
     private static KeyValueTemplate keyValue;
     private static NatsCacheManager manager;
@@ -188,16 +189,16 @@ class NatsCacheTest {
         for (int i = 0; i < 3; i++) {
             results.add(threads.submit(() -> cache.get("a", () -> {
                 loading.countDown();
-                go.await(5, TimeUnit.SECONDS);
+                go.await(LIMIT.toSeconds(), TimeUnit.SECONDS);
                 return "loaded " + loads.incrementAndGet();
             })));
         }
-        loading.await(5, TimeUnit.SECONDS);
+        loading.await(LIMIT.toSeconds(), TimeUnit.SECONDS);
         go.countDown();
 
         // then
         for (Future<String> result : results) {
-            assertThat(result.get(5, TimeUnit.SECONDS)).isEqualTo("loaded 1");
+            assertThat(result.get(LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("loaded 1");
         }
         threads.shutdownNow();
         assertThatThrownBy(() -> cache.get("b", () -> {
@@ -228,15 +229,16 @@ class NatsCacheTest {
         source.complete("value");
 
         // then
-        assertThat(first.get(5, TimeUnit.SECONDS)).isEqualTo("value");
-        assertThat(second.get(5, TimeUnit.SECONDS)).isEqualTo("value");
+        assertThat(first.get(LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("value");
+        assertThat(second.get(LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("value");
         assertThat(loads).hasValue(1);
-        assertThat(cache.retrieve("a").get(5, TimeUnit.SECONDS))
+        assertThat(cache.retrieve("a").get(LIMIT.toSeconds(), TimeUnit.SECONDS))
                 .extracting(wrapper -> ((Cache.ValueWrapper) wrapper).get())
                 .isEqualTo("value");
-        assertThat(cache.retrieve("missing").get(5, TimeUnit.SECONDS)).isNull();
+        assertThat(cache.retrieve("missing").get(LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .isNull();
         assertThatThrownBy(() -> cache.retrieve("b", () -> CompletableFuture.failedFuture(new IllegalCallerException()))
-                        .get(5, TimeUnit.SECONDS))
+                        .get(LIMIT.toSeconds(), TimeUnit.SECONDS))
                 .hasRootCauseInstanceOf(IllegalCallerException.class);
     }
 

@@ -1,8 +1,9 @@
 package dev.natsbroker.spring.callout;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.spring.LogCapture;
 import io.nats.client.AuthHandler;
@@ -55,15 +56,15 @@ class AuthCalloutTest {
         Connection alice = nats.connect("alice", "secret");
         Connection bob = nats.connect("bob", "secret");
         Subscription orders = alice.subscribe("orders.*");
-        alice.flush(Duration.ofSeconds(10));
+        alice.flush(LIMIT);
 
         // when
         bob.publish("other", new byte[0]);
         bob.publish("orders.new", new byte[] {42});
 
         // then
-        assertThat(orders.nextMessage(Duration.ofSeconds(10)).getData()).containsExactly(42);
-        bob.flush(Duration.ofSeconds(10));
+        assertThat(orders.nextMessage(LIMIT).getData()).containsExactly(42);
+        bob.flush(LIMIT);
         assertThat(bob.getLastError()).containsIgnoringCase("permissions violation for publish to \"other\"");
     }
 
@@ -103,7 +104,7 @@ class AuthCalloutTest {
         nats.clock().advance(Duration.ofHours(3));
 
         // then
-        await().atMost(Duration.ofSeconds(20)).until(() -> alice.getStatistics().getReconnects() > 0);
+        await().until(() -> alice.getStatistics().getReconnects() > 0);
         assertThat(directory.requests).hasSizeGreaterThan(1);
     }
 

@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.callout;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
+
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
@@ -107,7 +109,7 @@ final class CalloutFixture implements BeforeAllCallback, AfterEachCallback, Afte
     Options.Builder options() {
         return Options.builder()
                 .server(broker.clientUri().toString())
-                .connectionTimeout(Duration.ofSeconds(20))
+                .connectionTimeout(LIMIT)
                 .reconnectWait(Duration.ofMillis(20))
                 .errorListener(new ErrorListener() {});
     }
@@ -126,7 +128,7 @@ final class CalloutFixture implements BeforeAllCallback, AfterEachCallback, Afte
     /** Asks the service what the server has not asked. */
     byte[] forge(Headers headers, byte[] request) throws Exception {
         return connect("forger", "forger")
-                .request("callout", headers, request, Duration.ofSeconds(10))
+                .request("callout", headers, request, LIMIT)
                 .getData();
     }
 
@@ -155,8 +157,8 @@ final class CalloutFixture implements BeforeAllCallback, AfterEachCallback, Afte
     @Override
     public void afterAll(ExtensionContext context) throws Exception {
         broker.stop();
-        if (!broker.awaitStopped(Duration.ofSeconds(10))) {
-            throw new AssertionError("The broker has not stopped within 10 s");
+        if (!broker.awaitStopped(LIMIT)) {
+            throw new AssertionError("The broker has not stopped within " + LIMIT);
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.core;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,7 +30,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -48,7 +49,7 @@ class JetStreamTemplateTest {
     @BeforeEach
     void createStream() {
         factory = nats.connectionFactory();
-        template = new JetStreamTemplate(factory, converters);
+        template = new JetStreamTemplate(factory, converters, LIMIT, SendObservations.NONE);
         template.execute(connection -> connection
                 .jetStreamManagement()
                 .addStream(StreamConfiguration.builder()
@@ -73,8 +74,9 @@ class JetStreamTemplateTest {
         // then
         assertThat(ack.getSeqno()).isEqualTo(1);
         assertThat(ack.getStream()).isEqualTo(stream);
-        assertThat(second.orTimeout(10, TimeUnit.SECONDS).join().getSeqno()).isEqualTo(2);
-        List<ReceivedMessage<Order>> fetched = template.fetch(stream, "C", 2, Duration.ofSeconds(10), Order.class);
+        assertThat(second.orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join().getSeqno())
+                .isEqualTo(2);
+        List<ReceivedMessage<Order>> fetched = template.fetch(stream, "C", 2, LIMIT, Order.class);
         assertThat(fetched)
                 .extracting(ReceivedMessage::getPayload)
                 .containsExactly(new Order("a", 1), new Order("b", 2));
@@ -93,15 +95,15 @@ class JetStreamTemplateTest {
         }
 
         // when
-        List<ReceivedMessage<String>> first = template.fetch(stream, "C", 4, Duration.ofSeconds(10), String.class);
-        first.get(0).ackSync(Duration.ofSeconds(5));
+        List<ReceivedMessage<String>> first = template.fetch(stream, "C", 4, LIMIT, String.class);
+        first.get(0).ackSync(LIMIT);
         first.get(1).nak();
         first.get(2).term();
         first.get(3).inProgress();
         first.get(3).nak(Duration.ofMillis(1));
 
         // then
-        List<ReceivedMessage<String>> again = template.fetch(stream, "C", 2, Duration.ofSeconds(10), String.class);
+        List<ReceivedMessage<String>> again = template.fetch(stream, "C", 2, LIMIT, String.class);
         assertThat(again).extracting(ReceivedMessage::getPayload).containsExactlyInAnyOrder("m1", "m3");
         assertThat(again)
                 .allSatisfy(message -> assertThat(message.getDeliveryCount()).isEqualTo(2));
@@ -174,11 +176,11 @@ class JetStreamTemplateTest {
         // when
         template.to(stream + ".short")
                 .payload("x")
-                .timeToLive(Duration.ofSeconds(1))
+                .timeToLive(Duration.ofSeconds(3600))
                 .publish();
 
         // then
-        assertThat(message(1).getHeaders().getLast("Nats-TTL")).isEqualTo("1s");
+        assertThat(message(1).getHeaders().getLast("Nats-TTL")).isEqualTo("3600s");
         assertThatThrownBy(() -> template.to(stream + ".a").timeToLive(Duration.ofMillis(1500)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("PT1.5S");
@@ -194,7 +196,7 @@ class JetStreamTemplateTest {
 
         // then
         addConsumer("C", stream + ".due");
-        List<ReceivedMessage<String>> due = template.fetch(stream, "C", 1, Duration.ofSeconds(10), String.class);
+        List<ReceivedMessage<String>> due = template.fetch(stream, "C", 1, LIMIT, String.class);
         assertThat(due).extracting(ReceivedMessage::getPayload).containsExactly("later");
     }
 
@@ -259,8 +261,8 @@ class JetStreamTemplateTest {
         template.publish(stream + ".a", "{broken");
 
         // when
-        ReceivedMessage<Order> received = template.fetch(stream, "C", 1, Duration.ofSeconds(10), Order.class)
-                .get(0);
+        ReceivedMessage<Order> received =
+                template.fetch(stream, "C", 1, LIMIT, Order.class).get(0);
 
         // then
         assertThatThrownBy(received::getPayload).isInstanceOf(PayloadConversionException.class);
@@ -271,20 +273,19 @@ class JetStreamTemplateTest {
     void shouldObserveWhatItPublishes() {
         // given
         TestObservationRegistry registry = TestObservationRegistry.create();
-        JetStreamTemplate observed = new JetStreamTemplate(
-                factory, converters, Duration.ofSeconds(5), new SendObservations(registry, null, "default"));
+        JetStreamTemplate observed =
+                new JetStreamTemplate(factory, converters, LIMIT, new SendObservations(registry, null, "default"));
 
         // when
         observed.publish(stream + ".a", "x");
         observed.publishAsync(stream + ".a", "x")
-                .orTimeout(10, TimeUnit.SECONDS)
+                .orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS)
                 .join();
 
         // then
-        Awaitility.await()
-                .untilAsserted(() -> TestObservationRegistryAssert.assertThat(registry)
-                        .hasNumberOfObservationsWithNameEqualTo("nats.publish", 2)
-                        .hasAnObservationWithAKeyValue("messaging.destination.name", stream + ".a"));
+        await().untilAsserted(() -> TestObservationRegistryAssert.assertThat(registry)
+                .hasNumberOfObservationsWithNameEqualTo("nats.publish", 2)
+                .hasAnObservationWithAKeyValue("messaging.destination.name", stream + ".a"));
     }
 
     private void addConsumer(String name) {
@@ -329,12 +330,13 @@ class JetStreamTemplateTest {
                     }
                     return method.invoke(connection, arguments);
                 });
-        JetStreamTemplate patient = new JetStreamTemplate(new FixedConnectionFactory(electing), converters);
+        JetStreamTemplate patient =
+                new JetStreamTemplate(new FixedConnectionFactory(electing), converters, LIMIT, SendObservations.NONE);
 
         // when, then
         assertThat(patient.publish(stream + ".a", "x").getStream()).isEqualTo(stream);
         assertThat(patient.publishAsync(stream + ".a", "x")
-                        .get(10, TimeUnit.SECONDS)
+                        .get(LIMIT.toSeconds(), TimeUnit.SECONDS)
                         .getStream())
                 .isEqualTo(stream);
         assertThat(requests).hasValue(6);

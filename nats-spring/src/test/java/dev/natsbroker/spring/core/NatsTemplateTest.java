@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.core;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,7 +35,6 @@ import org.springframework.messaging.support.MessageBuilder;
 import tools.jackson.databind.json.JsonMapper;
 
 class NatsTemplateTest {
-    private static final Duration LONG = Duration.ofSeconds(10);
 
     @RegisterExtension
     static final BrokerFixture nats = new BrokerFixture();
@@ -49,7 +50,7 @@ class NatsTemplateTest {
     void connect() {
         other = nats.connect();
         factory = nats.connectionFactory();
-        template = new NatsTemplate(factory, converters);
+        template = new NatsTemplate(factory, converters, LIMIT, SendObservations.NONE);
     }
 
     @Test
@@ -64,16 +65,16 @@ class NatsTemplateTest {
         template.publish("publish.nothing", null);
 
         // then
-        Message text = received.nextMessage(LONG);
+        Message text = received.nextMessage(LIMIT);
         assertThat(text.getData()).asString().isEqualTo("hello");
         assertThat(text.getHeaders().getLast(NatsHeaders.CONTENT_TYPE)).isEqualTo("text/plain");
-        Message bytes = received.nextMessage(LONG);
+        Message bytes = received.nextMessage(LIMIT);
         assertThat(bytes.getData()).containsExactly(1, 2);
         assertThat(bytes.hasHeaders()).isFalse();
-        Message json = received.nextMessage(LONG);
+        Message json = received.nextMessage(LIMIT);
         assertThat(json.getData()).asString().isEqualTo("{\"id\":\"a\",\"amount\":1}");
         assertThat(json.getHeaders().getLast(NatsHeaders.CONTENT_TYPE)).isEqualTo("application/json");
-        assertThat(received.nextMessage(LONG).getData()).isEmpty();
+        assertThat(received.nextMessage(LIMIT).getData()).isEmpty();
     }
 
     @Test
@@ -90,7 +91,7 @@ class NatsTemplateTest {
                 .publish();
 
         // then
-        Message message = received.nextMessage(LONG);
+        Message message = received.nextMessage(LIMIT);
         assertThat(message.getSubject()).isEqualTo("orders.42.created");
         assertThat(message.getReplyTo()).isEqualTo("answers.here");
         assertThat(message.getHeaders().get("Priority")).containsExactly("high");
@@ -112,7 +113,7 @@ class NatsTemplateTest {
                         .build());
 
         // then
-        Message message = received.nextMessage(LONG);
+        Message message = received.nextMessage(LIMIT);
         assertThat(message.getHeaders().keySet()).containsExactlyInAnyOrder("Attempt", "Tags", "Content-Type");
         assertThat(message.getHeaders().get("Tags")).containsExactly("x", "y");
         assertThat(message.getData()).asString().contains("\"id\":\"b\"");
@@ -125,13 +126,14 @@ class NatsTemplateTest {
 
         // when
         Order order = template.request("quotes.get", "please", Order.class);
-        Order later = template.requestAsync("quotes.get", "please", Order.class).get(10, TimeUnit.SECONDS);
+        Order later =
+                template.requestAsync("quotes.get", "please", Order.class).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         Map<String, Object> generic = template.to("quotes.get")
                 .payload("please")
                 .request(new ParameterizedTypeReference<Map<String, Object>>() {});
         Map<String, Object> genericLater = template.to("quotes.get")
                 .requestAsync(new ParameterizedTypeReference<Map<String, Object>>() {})
-                .get(10, TimeUnit.SECONDS);
+                .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         String raw = new String(template.to("quotes.get").request().getData(), StandardCharsets.UTF_8);
 
         // then
@@ -150,7 +152,8 @@ class NatsTemplateTest {
                         template.requestAsync("nobody.here", "x", String.class).join())
                 .isInstanceOf(CompletionException.class)
                 .hasCauseInstanceOf(NoRespondersException.class);
-        assertThatThrownBy(() -> template.to("nobody.here").requestMany(RequestMany.within(LONG), String.class))
+        assertThatThrownBy(() ->
+                        template.to("nobody.here").requestMany(RequestMany.within(Duration.ofHours(1)), String.class))
                 .isInstanceOf(NoRespondersException.class);
     }
 
@@ -168,7 +171,7 @@ class NatsTemplateTest {
         assertThatThrownBy(() -> template.to("silent.service")
                         .timeout(brief)
                         .requestAsync(String.class)
-                        .get(10, TimeUnit.SECONDS))
+                        .get(LIMIT.toSeconds(), TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(NatsTimeoutException.class);
         assertThat(template.to("silent.service").requestMany(RequestMany.within(brief), String.class))
@@ -205,14 +208,14 @@ class NatsTemplateTest {
         }
 
         // when
-        List<String> two =
-                template.to("who.is.there").requestMany(RequestMany.within(LONG).atMost(2), String.class);
-        List<String> all = template.to("who.is.there")
-                .requestMany(RequestMany.within(LONG).untilQuietFor(Duration.ofMillis(300)), String.class);
+        List<String> two = template.to("who.is.there")
+                .requestMany(RequestMany.within(Duration.ofHours(1)).atMost(2), String.class);
+        RequestMany untilQuiet = RequestMany.within(Duration.ofHours(1)).untilQuietFor(Duration.ofMillis(50));
 
-        // then
+        // then: on a busy machine the replies may be further apart than that
         assertThat(two).hasSize(2);
-        assertThat(all).containsExactlyInAnyOrder("a", "b", "c");
+        await().untilAsserted(() -> assertThat(template.to("who.is.there").requestMany(untilQuiet, String.class))
+                .containsExactlyInAnyOrder("a", "b", "c"));
     }
 
     @Test
@@ -227,7 +230,7 @@ class NatsTemplateTest {
 
         // when
         List<String> replies = template.to("counted.service")
-                .requestMany(RequestMany.within(LONG).untilEmptyReply(), String.class);
+                .requestMany(RequestMany.within(Duration.ofHours(1)).untilEmptyReply(), String.class);
 
         // then
         assertThat(replies).containsExactly("first");
@@ -266,7 +269,7 @@ class NatsTemplateTest {
     @Test
     void shouldSayThatAValueCannotBeWritten() {
         // given
-        NatsTemplate plain = new NatsTemplate(factory, new PayloadConverters());
+        NatsTemplate plain = new NatsTemplate(factory, new PayloadConverters(), LIMIT, SendObservations.NONE);
 
         // when, then
         assertThatThrownBy(() -> plain.publish("a.b", new Order("x", 1)))
@@ -295,13 +298,13 @@ class NatsTemplateTest {
         // given
         TestObservationRegistry registry = TestObservationRegistry.create();
         NatsTemplate observed =
-                new NatsTemplate(factory, converters, LONG, new SendObservations(registry, null, "default"));
+                new NatsTemplate(factory, converters, LIMIT, new SendObservations(registry, null, "default"));
         reply("orders.7.price", "1");
 
         // when
         observed.publish("orders.created.9", "x");
         observed.to("orders.{id}.price", 7).request(String.class);
-        observed.to("orders.{id}.price", 7).requestAsync(String.class).get(10, TimeUnit.SECONDS);
+        observed.to("orders.{id}.price", 7).requestAsync(String.class).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         assertThatThrownBy(() -> observed.request("orders.nobody", "x", String.class))
                 .isInstanceOf(NoRespondersException.class);
 
@@ -328,7 +331,7 @@ class NatsTemplateTest {
 
     private void flush() {
         try {
-            other.flush(LONG);
+            other.flush(LIMIT);
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }

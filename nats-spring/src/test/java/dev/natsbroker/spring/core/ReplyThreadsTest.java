@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.core;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ class ReplyThreadsTest {
         threads.execute(last::countDown);
 
         // then
-        CompletableFuture.allOf(waiting.toArray(CompletableFuture[]::new)).get(20, TimeUnit.SECONDS);
+        CompletableFuture.allOf(waiting.toArray(CompletableFuture[]::new)).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test
@@ -43,7 +44,7 @@ class ReplyThreadsTest {
                 done.countDown();
             });
         }
-        assertThat(done.await(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(done.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(used).hasSizeLessThan(BLOCKED).allMatch(Thread::isDaemon);
     }
 
@@ -54,7 +55,7 @@ class ReplyThreadsTest {
                 throw new IllegalStateException("wanted by the test");
             });
         }
-        CompletableFuture.runAsync(() -> {}, threads).get(20, TimeUnit.SECONDS);
+        CompletableFuture.runAsync(() -> {}, threads).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static void await(CountDownLatch latch) {

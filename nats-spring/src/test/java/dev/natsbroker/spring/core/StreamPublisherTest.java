@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.core;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,7 +9,6 @@ import dev.natsbroker.spring.BrokerFixture;
 import io.nats.client.Connection;
 import io.nats.client.api.PublishAck;
 import io.nats.client.impl.Headers;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
@@ -27,7 +27,6 @@ class StreamPublisherTest {
     @RegisterExtension
     static final BrokerFixture nats = new BrokerFixture();
 
-    private static final Duration LONG = Duration.ofSeconds(30);
     private static final String DEPOSED =
             "{\"error\":{\"code\":503,\"err_code\":10008,\"description\":\"unavailable\"}}";
     private static final String STORED = "{\"stream\":\"S\",\"seq\":7}";
@@ -80,9 +79,9 @@ class StreamPublisherTest {
                 .unsubscribe(subject, answers.length);
         try {
             return isAsync
-                    ? StreamPublisher.publishAsync(connection, subject, headers, new byte[0], LONG, Runnable::run)
+                    ? StreamPublisher.publishAsync(connection, subject, headers, new byte[0], LIMIT, Runnable::run)
                             .get()
-                    : StreamPublisher.publish(connection, subject, headers, new byte[0], LONG);
+                    : StreamPublisher.publish(connection, subject, headers, new byte[0], LIMIT);
         } catch (ExecutionException e) {
             throw Objects.requireNonNull(e.getCause());
         }

@@ -1,10 +1,12 @@
 package dev.natsbroker.spring.core;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.spring.BrokerFixture;
+import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.PayloadTooLargeException;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.Connection;
@@ -33,8 +35,8 @@ class UnsendableMessageTest {
     void create() {
         NatsConnectionFactory factory = nats.connectionFactory();
         connection = factory.getConnection();
-        template = new NatsTemplate(factory, new PayloadConverters());
-        jetStream = new JetStreamTemplate(factory, new PayloadConverters());
+        template = new NatsTemplate(factory, new PayloadConverters(), LIMIT, SendObservations.NONE);
+        jetStream = new JetStreamTemplate(factory, new PayloadConverters(), LIMIT, SendObservations.NONE);
     }
 
     @Test
@@ -76,7 +78,7 @@ class UnsendableMessageTest {
         template.publish("headers.large", new byte[limit]);
 
         // then: the largest message arrives, and the connection was not lost
-        Message message = received.nextMessage(Duration.ofSeconds(10));
+        Message message = received.nextMessage(LIMIT);
         assertThat(message.getData()).hasSize(limit);
         assertThat(connection.getStatistics().getReconnects()).isZero();
     }
@@ -106,7 +108,7 @@ class UnsendableMessageTest {
         template.to("headers.none").headers(none).publish();
 
         // then
-        Message message = received.nextMessage(Duration.ofSeconds(10));
+        Message message = received.nextMessage(LIMIT);
         assertThat(message.getData()).isEmpty();
         assertThat(message.hasHeaders()).isFalse();
     }

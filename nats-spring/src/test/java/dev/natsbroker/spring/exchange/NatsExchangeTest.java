@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.exchange;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -14,9 +15,9 @@ import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.core.NoRespondersException;
 import dev.natsbroker.spring.core.RemoteErrorException;
 import dev.natsbroker.spring.listener.ErrorReplyException;
+import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.converter.JacksonConverter;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -51,13 +52,17 @@ class NatsExchangeTest {
             application.registerBean(
                     NatsOperations.class,
                     () -> new NatsTemplate(
-                            application.getBean("connectionFactory", NatsConnectionFactory.class), converters));
+                            application.getBean("connectionFactory", NatsConnectionFactory.class),
+                            converters,
+                            LIMIT,
+                            SendObservations.NONE));
             application.registerBean("second", NatsConnectionFactory.class, () -> nats.connectionFactory("second"));
         });
     }
 
     @AfterAll
     static void stop() {
+        context().bean(Server.class).late.complete("late"); // or the stop waits for it
         context().close();
     }
 
@@ -73,6 +78,7 @@ class NatsExchangeTest {
 
     static class Server {
         final BlockingQueue<String> published = new LinkedBlockingQueue<>();
+        final CompletableFuture<String> late = new CompletableFuture<>();
 
         @Subscribe("shop.order.{id}.get")
         Order get(@DestinationVariable String id, @Header(name = "Tenant", defaultValue = "none") String tenant) {
@@ -97,7 +103,7 @@ class NatsExchangeTest {
 
         @Subscribe("shop.slow")
         CompletableFuture<String> slow() {
-            return new CompletableFuture<>();
+            return late;
         }
 
         @Subscribe("elsewhere")
@@ -161,10 +167,10 @@ class NatsExchangeTest {
         // then
         assertThat(shop.get("a")).isEqualTo(new Order("a-none", 1));
         assertThat(shop.get(7, "t")).isEqualTo(new Order("7-t", 1));
-        assertThat(shop.getLater("b", null).get(5, TimeUnit.SECONDS)).isEqualTo(new Order("b-me", 1));
+        assertThat(shop.getLater("b", null).get(LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .isEqualTo(new Order("b-me", 1));
         assertThat(shop.all("f", List.of("x", "y"), null)).containsExactly(new Order("f[x, y]null", 2));
-        assertThat(shop.allLater("g", Map.of("Other", 5)).block(Duration.ofSeconds(5)))
-                .containsExactly(new Order("gnull5", 2));
+        assertThat(shop.allLater("g", Map.of("Other", 5)).block(LIMIT)).containsExactly(new Order("gnull5", 2));
         assertThat(shop.idOf("c")).isEqualTo("c-none");
         assertThat(context().bean(Elsewhere.class).where()).isEqualTo("here");
         assertThat(shop).isEqualTo(shop).hasSameHashCodeAs(shop).hasToString("NATS exchange " + Shop.class.getName());
@@ -179,13 +185,13 @@ class NatsExchangeTest {
         // when
         shop.created(new Order("o", 1), "a.b");
         Mono<Void> later = shop.createdLater(new Order("p", 1));
-        shop.createdSoon(new Order("q", 1)).get(5, TimeUnit.SECONDS);
+        shop.createdSoon(new Order("q", 1)).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
 
         // then: a Mono does nothing before somebody subscribes
-        assertThat(server.published.poll(5, TimeUnit.SECONDS)).isEqualTo("a.b o");
-        assertThat(server.published.poll(5, TimeUnit.SECONDS)).isEqualTo("y q");
-        later.block(Duration.ofSeconds(5));
-        assertThat(server.published.poll(5, TimeUnit.SECONDS)).isEqualTo("x p");
+        assertThat(server.published.poll(LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("a.b o");
+        assertThat(server.published.poll(LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("y q");
+        later.block(LIMIT);
+        assertThat(server.published.poll(LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("x p");
     }
 
     @Test

@@ -1,26 +1,28 @@
 package dev.natsbroker.spring.kv;
 
+import static dev.natsbroker.spring.Wait.BRIEF;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.NatsException;
-import dev.natsbroker.spring.core.ConnectionSettings;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnectionException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
+import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.support.converter.JacksonConverter;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
+import io.nats.client.KeyValueOptions;
 import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.KeyValueWatchOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.util.backoff.FixedBackOff;
 import tools.jackson.databind.json.JsonMapper;
 
 class BucketWatchTest {
@@ -144,10 +146,18 @@ class BucketWatchTest {
         try (BucketWatch one = bucket.watch(all);
                 BucketWatch two = bucket.watch(updates, KeyValueWatchOption.UPDATES_ONLY)) {
             await().until(() -> all.seen.contains("current"));
+            KeyValueBucket<String> impatient = new KeyValueTemplate(
+                            nats.connectionFactory(),
+                            new PayloadConverters(),
+                            new FixedBackOff(),
+                            KeyValueOptions.builder().jsRequestTimeout(BRIEF).build())
+                    .bucket("resumed", String.class);
+            await().ignoreException(NatsTimeoutException.class)
+                    .until(() -> "1".equals(impatient.get("a"))); // opens the bucket
 
             // when
             nats.stop();
-            assertThatThrownBy(() -> bucket.put("away", "x"))
+            assertThatThrownBy(() -> impatient.put("away", "x"))
                     .isInstanceOf(NatsConnectionException.class)
                     .hasMessageContaining("'away'")
                     .hasMessageContaining("the connection is");
@@ -156,13 +166,11 @@ class BucketWatchTest {
             other.bucket("resumed", String.class).put("b", "2");
 
             // then
-            await().atMost(Duration.ofSeconds(10))
-                    .untilAsserted(() -> assertThat(all.seen)
-                            .startsWith("PUT a=1", "current")
-                            .contains("PUT b=2")
-                            .doesNotHaveDuplicates());
-            await().atMost(Duration.ofSeconds(10))
-                    .untilAsserted(
+            await().untilAsserted(() -> assertThat(all.seen)
+                    .startsWith("PUT a=1", "current")
+                    .contains("PUT b=2")
+                    .doesNotHaveDuplicates());
+            await().untilAsserted(
                             () -> assertThat(updates.seen).contains("PUT b=2").doesNotContain("PUT a=1"));
             assertThat(List.of(one, two)).hasSize(2);
         }
@@ -172,7 +180,7 @@ class BucketWatchTest {
     void shouldGoOnOnAnotherConnection() throws Exception {
         // given
         DefaultNatsConnectionFactory factory =
-                new DefaultNatsConnectionFactory("other", nats::options, ConnectionSettings.DEFAULTS);
+                new DefaultNatsConnectionFactory("other", nats::options, BrokerFixture.SETTINGS);
         KeyValueBucket<String> bucket = bucket("given-up", String.class);
         Recorder<String> recorder = new Recorder<>();
         try (BucketWatch watch = new KeyValueTemplate(factory, new PayloadConverters())

@@ -1,14 +1,16 @@
 package dev.natsbroker.spring.kv;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.NatsException;
-import dev.natsbroker.spring.core.ConnectionSettings;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import dev.natsbroker.spring.core.JetStreamTemplate;
+import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.converter.JacksonConverter;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.Message;
@@ -30,7 +32,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Calls to a server of a cluster while nobody answers for a stream, as during an election, and for longer than two retries. */
 class ElectionTest {
-    private static final Duration LONG = Duration.ofSeconds(60);
     private static final String SUBJECT = "$KV.b.key";
     private static final KeyValueConfiguration BUCKET =
             KeyValueConfiguration.builder("b").storageType(StorageType.Memory).build();
@@ -54,7 +55,7 @@ class ElectionTest {
                 .start();
         Options options = Options.builder()
                 .server(broker.clientUri().toString())
-                .connectionTimeout(LONG)
+                .connectionTimeout(LIMIT)
                 .readListener(new ReadListener() {
                     @Override
                     public void message(String operation, Message message) {
@@ -62,10 +63,10 @@ class ElectionTest {
                     }
                 })
                 .build();
-        connections = new DefaultNatsConnectionFactory("test", () -> options, ConnectionSettings.DEFAULTS);
+        connections = new DefaultNatsConnectionFactory("test", () -> options, BrokerFixture.SETTINGS);
         connections.start();
         PayloadConverters converters = new PayloadConverters(new JacksonConverter(JsonMapper.shared()));
-        streams = new JetStreamTemplate(connections, converters);
+        streams = new JetStreamTemplate(connections, converters, LIMIT, SendObservations.NONE);
         buckets = new KeyValueTemplate(connections, converters);
         buckets.createOrUpdate(BUCKET);
         bucket = buckets.bucket("b", String.class);
@@ -82,7 +83,7 @@ class ElectionTest {
 
     private <T> T afterAnElection(Supplier<T> call) throws Exception {
         CompletableFuture<T> result = CompletableFuture.supplyAsync(call, task -> new Thread(task).start());
-        assertThat(refusals.tryAcquire(3, LONG.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(refusals.tryAcquire(3, LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         buckets.createOrUpdate(BUCKET);
         return result.get();
     }
@@ -90,14 +91,14 @@ class ElectionTest {
     @Test
     void shouldPublish() throws Exception {
         assertThat(afterAnElection(
-                        () -> streams.to(SUBJECT).timeout(LONG).publish().getSeqno()))
+                        () -> streams.to(SUBJECT).timeout(LIMIT).publish().getSeqno()))
                 .isOne();
     }
 
     @Test
     void shouldPublishAsynchronously() throws Exception {
         assertThat(afterAnElection(() ->
-                        streams.to(SUBJECT).timeout(LONG).publishAsync().join().getSeqno()))
+                        streams.to(SUBJECT).timeout(LIMIT).publishAsync().join().getSeqno()))
                 .isOne();
     }
 

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.kv;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -159,7 +160,8 @@ class KeyValueTemplateTest {
         threads.shutdown();
 
         // then
-        assertThat(threads.awaitTermination(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(threads.awaitTermination(LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
         assertThat(orders.get("counted")).isEqualTo(new Order("pen", 40));
     }
 

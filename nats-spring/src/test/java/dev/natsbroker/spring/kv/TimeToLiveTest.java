@@ -1,10 +1,10 @@
 package dev.natsbroker.spring.kv;
 
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
-import dev.natsbroker.spring.ManualBroker;
+import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.StorageType;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 class TimeToLiveTest {
     @RegisterExtension
-    static final ManualBroker nats = new ManualBroker();
+    static final BrokerFixture nats = BrokerFixture.inVirtualTime();
 
     private static KeyValueBucket<String> bucket(String name, int history) {
         KeyValueTemplate template = new KeyValueTemplate(nats.connectionFactory(), new PayloadConverters());

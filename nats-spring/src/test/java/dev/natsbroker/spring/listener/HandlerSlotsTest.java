@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.listener;
 
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.spring.LogCapture;
 import java.lang.Thread.State;

@@ -28,7 +28,7 @@ class LateLockKeyTest {
     @Test
     void shouldGetTheLockAlthoughTheEarlierRequestComesFirst() {
         KeyValueTemplate keyValue = new KeyValueTemplate(nats.connectionFactory(), new PayloadConverters());
-        try (NatsLockRegistry registry = new NatsLockRegistry(delaying(keyValue), Duration.ofSeconds(30))) {
+        try (NatsLockRegistry registry = new NatsLockRegistry(delaying(keyValue), Duration.ofMinutes(30))) {
             registry.obtain("first").lock(); // makes the bucket
             isHoldingBack = true;
             NatsLock lock = registry.obtain("late");
@@ -43,7 +43,7 @@ class LateLockKeyTest {
     @Test
     void shouldGetTheLockAfterSeveralRequestsWithoutAnAnswer() {
         KeyValueTemplate keyValue = new KeyValueTemplate(nats.connectionFactory(), new PayloadConverters());
-        try (NatsLockRegistry registry = new NatsLockRegistry(delaying(keyValue), Duration.ofSeconds(30))) {
+        try (NatsLockRegistry registry = new NatsLockRegistry(delaying(keyValue), Duration.ofMinutes(30))) {
             registry.obtain("second").lock(); // makes the bucket
             NatsLock lock = registry.obtain("twice");
             for (int i = 0; i < 2; i++) {
@@ -58,7 +58,7 @@ class LateLockKeyTest {
     @Test
     void shouldGetTheLockAlthoughTheRegistryHasForgottenTheOneThatAsked() {
         KeyValueTemplate keyValue = new KeyValueTemplate(nats.connectionFactory(), new PayloadConverters());
-        try (NatsLockRegistry registry = new NatsLockRegistry(delaying(keyValue), Duration.ofSeconds(30))) {
+        try (NatsLockRegistry registry = new NatsLockRegistry(delaying(keyValue), Duration.ofMinutes(30))) {
             registry.obtain("third").lock(); // makes the bucket
             isHoldingBack = true;
             NatsLock collected = new NatsLock(registry, "forgotten"); // unknown to the registry, as after a collection

@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.lock;
 
+import static dev.natsbroker.spring.Wait.BRIEF;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.util.backoff.FixedBackOff;
@@ -27,13 +28,12 @@ class NatsLockOutageTest {
         // given
         List<String> lost = new CopyOnWriteArrayList<>();
         AtomicLong nanos = new AtomicLong();
-        KeyValueOptions impatient = KeyValueOptions.builder()
-                .jsRequestTimeout(Duration.ofSeconds(1))
-                .build();
+        KeyValueOptions impatient =
+                KeyValueOptions.builder().jsRequestTimeout(BRIEF).build();
         KeyValueTemplate keyValue =
                 new KeyValueTemplate(nats.connectionFactory(), new PayloadConverters(), new FixedBackOff(), impatient);
         try (NatsLockRegistry registry = new NatsLockRegistry(
-                keyValue, "locks", Duration.ofSeconds(30), (lock, token) -> lost.add(lock), nanos::get)) {
+                keyValue, "locks", Duration.ofMinutes(30), (lock, token) -> lost.add(lock), nanos::get)) {
             NatsLock first = registry.obtain("first");
             NatsLock second = registry.obtain("second");
             take(first);
@@ -47,21 +47,19 @@ class NatsLockOutageTest {
             assertThat(first.isHeld()).isTrue();
             assertThatThrownBy(registry.obtain("third")::lock).isInstanceOf(NatsConnectionException.class);
             first.unlock();
-            nanos.addAndGet(Duration.ofSeconds(30).toNanos());
+            nanos.addAndGet(Duration.ofMinutes(30).toNanos());
             assertThat(second.isHeld()).isFalse();
             registry.renewHeld();
-            Awaitility.await().until(() -> lost.contains("second"));
+            await().until(() -> lost.contains("second"));
             assertThatThrownBy(second::unlock).isInstanceOf(LockLostException.class);
             nats.restart();
             take(registry.obtain("third"));
         }
     }
 
-    /** The second that keeps the outage short may be too little for a busy server. But its first answer has to be yes. */
+    /** The timeout that keeps the outage short may be too little for a busy server. But its first answer has to be yes. */
     private static void take(NatsLock lock) {
-        boolean isTaken = Awaitility.await()
-                .pollInSameThread()
-                .atMost(Duration.ofSeconds(20))
+        boolean isTaken = await().pollInSameThread()
                 .ignoreException(NatsTimeoutException.class)
                 .until(lock::tryLock, answer -> true);
         assertThat(isTaken).as("%s is free", lock).isTrue();

@@ -1,22 +1,26 @@
 package dev.natsbroker.spring.lock;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
-import dev.natsbroker.spring.ManualBroker;
+import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.bucket.InvalidNameException;
 import dev.natsbroker.spring.kv.KeyValueBucket;
 import dev.natsbroker.spring.kv.KeyValueTemplate;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -25,10 +29,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class NatsLockTest {
-    private static final Duration LEASE = Duration.ofSeconds(30);
+    /** Renewals and a waiter's next attempt are due in real time, so the lease is longer than any test. */
+    private static final Duration LEASE = Duration.ofMinutes(30);
 
     @RegisterExtension
-    static final ManualBroker nats = new ManualBroker();
+    static final BrokerFixture nats = BrokerFixture.inVirtualTime();
 
     private static KeyValueTemplate keyValue;
 
@@ -53,6 +58,20 @@ class NatsLockTest {
                 new NatsLockRegistry(keyValue, "locks", LEASE, (lock, token) -> lost.add(lock), nats.clock()::nanoTime);
         registries.add(registry);
         return registry;
+    }
+
+    /** Returns when {@code acquire} has been refused and waits to be told that the lock is free. */
+    private Future<Boolean> startWaiting(Callable<Boolean> acquire) {
+        CompletableFuture<Thread> thread = new CompletableFuture<>();
+        Future<Boolean> result = threads.submit(() -> {
+            thread.complete(Thread.currentThread());
+            return acquire.call();
+        });
+        await().until(() -> result.isDone()
+                || Arrays.stream(thread.join().getStackTrace())
+                        .anyMatch(frame -> frame.getClassName().equals(Semaphore.class.getName())
+                                && frame.getMethodName().equals("tryAcquire")));
+        return result;
     }
 
     private static KeyValueBucket<String> bucket() {
@@ -109,7 +128,7 @@ class NatsLockTest {
 
         // then
         assertThat(registry.obtain("reentrant")).isSameAs(lock);
-        assertThat(threads.submit(() -> lock.tryLock()).get(5, TimeUnit.SECONDS))
+        assertThat(threads.submit(() -> lock.tryLock()).get(LIMIT.toSeconds(), TimeUnit.SECONDS))
                 .isFalse();
         assertThat(theirs.tryLock()).isFalse();
         lock.unlock();
@@ -126,18 +145,18 @@ class NatsLockTest {
         NatsLock mine = registry().obtain("waited");
         NatsLock theirs = registry().obtain("waited");
         mine.lock();
-        Future<Boolean> waiting = threads.submit(() -> {
+        Future<Boolean> waiting = startWaiting(() -> {
             try (NatsLock.Held held = theirs.acquire()) {
                 return held.isHeld();
             }
         });
 
         // when
-        assertThatThrownBy(() -> waiting.get(200, TimeUnit.MILLISECONDS)).isNotNull();
+        assertThat(waiting).isNotDone();
         mine.unlock();
 
         // then
-        assertThat(waiting.get(5, TimeUnit.SECONDS)).isTrue();
+        assertThat(waiting.get(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
@@ -161,7 +180,7 @@ class NatsLockTest {
             }));
         }
         for (Future<?> worker : workers) {
-            worker.get(20, TimeUnit.SECONDS);
+            worker.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         }
 
         // then
@@ -205,7 +224,7 @@ class NatsLockTest {
         waiting.interrupt();
 
         // then
-        assertThat(thrown.get(5, TimeUnit.SECONDS)).isNotNull();
+        assertThat(thrown.get(LIMIT.toSeconds(), TimeUnit.SECONDS)).isNotNull();
         mine.unlock();
         assertThat(theirs.tryLock()).isTrue();
         theirs.unlock();
@@ -223,7 +242,7 @@ class NatsLockTest {
         // when
         for (int i = 0; i < 3; i++) {
             long before = bucket().getEntry("renewed").revision();
-            nats.clock().advance(Duration.ofSeconds(20));
+            nats.clock().advance(Duration.ofMinutes(20));
             registry.renewHeld();
             await().until(() -> bucket().getEntry("renewed").revision() > before);
         }
@@ -268,14 +287,14 @@ class NatsLockTest {
         NatsLock dead = registry().obtain("run-out");
         NatsLock theirs = registry().obtain("run-out");
         dead.lock();
-        Future<Boolean> waiting = threads.submit(() -> theirs.tryLock(10, TimeUnit.SECONDS));
-        assertThatThrownBy(() -> waiting.get(200, TimeUnit.MILLISECONDS)).isNotNull();
+        Future<Boolean> waiting = startWaiting(() -> theirs.tryLock(1, TimeUnit.HOURS));
+        assertThat(waiting).isNotDone();
 
         // when
         nats.clock().advance(LEASE.plusSeconds(1));
 
         // then
-        assertThat(waiting.get(5, TimeUnit.SECONDS)).isTrue();
+        assertThat(waiting.get(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
@@ -320,15 +339,15 @@ class NatsLockTest {
     @Test
     void shouldRenewByItself() {
         // given
-        NatsLockRegistry registry = new NatsLockRegistry(keyValue, Duration.ofSeconds(3));
+        NatsLockRegistry registry = new NatsLockRegistry(
+                keyValue, "locks", Duration.ofSeconds(3), (name, token) -> lost.add(name), nats.clock()::nanoTime);
         registries.add(registry);
         NatsLock lock = registry.obtain("automatic");
         lock.lock();
         long token = lock.fencingToken();
 
         // then
-        await().atMost(Duration.ofSeconds(5))
-                .until(() -> bucket().getEntry("automatic").revision() > token);
+        await().until(() -> bucket().getEntry("automatic").revision() > token);
         lock.unlock();
     }
 

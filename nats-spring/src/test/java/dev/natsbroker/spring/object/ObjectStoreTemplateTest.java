@@ -1,10 +1,12 @@
 package dev.natsbroker.spring.object;
 
+import static dev.natsbroker.spring.Wait.BRIEF;
+import static dev.natsbroker.spring.Wait.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.NatsException;
@@ -13,6 +15,7 @@ import dev.natsbroker.spring.bucket.InvalidNameException;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.NatsConnectionException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
+import io.nats.client.ObjectStoreOptions;
 import io.nats.client.PurgeOptions;
 import io.nats.client.api.ObjectInfo;
 import io.nats.client.api.ObjectMeta;
@@ -323,15 +326,20 @@ class ObjectStoreTemplateTest {
         // given
         byte[] content = random(900_000);
         files.put("interrupted", content);
-        ObjectBucket impatient = new ObjectStoreTemplate(nats.impatientConnectionFactory()).bucket("files");
-        try (InputStream away = failingAfter(300_000)) {
-            // then
-            assertThatThrownBy(() -> impatient.put("away", away))
-                    .isInstanceOf(NatsConnectionException.class)
-                    .hasMessageContaining("'away'");
-        } finally {
-            nats.restart();
-        }
+        ObjectBucket impatient = new ObjectStoreTemplate(
+                        nats.connectionFactory(),
+                        ObjectStoreOptions.builder().jsRequestTimeout(BRIEF).build())
+                .bucket("files");
+
+        // when: on a busy machine an attempt may time out before it gets to stop the server
+        Throwable failure = await().pollInSameThread()
+                .until(
+                        () -> catchThrowable(() -> impatient.put("away", failingAfter(300_000))),
+                        thrown -> !nats.broker().isRunning());
+        nats.restart();
+
+        // then
+        assertThat(failure).isInstanceOf(NatsConnectionException.class).hasMessageContaining("'away'");
         await().untilAsserted(() ->
                 assertThat(files.get("interrupted").getContentAsByteArray()).isEqualTo(content));
         assertThat(files.info("away")).isNull();

@@ -1,19 +1,16 @@
 package dev.natsbroker.spring.object;
 
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.BrokerFixture;
-import dev.natsbroker.spring.core.ConnectionSettings;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
 import io.nats.client.api.ObjectInfo;
 import io.nats.client.api.ObjectStoreConfiguration;
 import io.nats.client.api.ObjectStoreWatchOption;
 import io.nats.client.api.StorageType;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -23,10 +20,6 @@ class ObjectWatchTest {
 
     private final List<String> all = new CopyOnWriteArrayList<>();
     private final List<String> updates = new CopyOnWriteArrayList<>();
-
-    private static ConditionFactory await() {
-        return Awaitility.await().atMost(Duration.ofSeconds(10));
-    }
 
     private static String text(ObjectInfo info) {
         return info.getObjectName() + (info.isDeleted() ? " deleted" : "");
@@ -72,7 +65,7 @@ class ObjectWatchTest {
         // given
         ObjectBucket files = bucket("moved");
         DefaultNatsConnectionFactory factory =
-                new DefaultNatsConnectionFactory("other", nats::options, ConnectionSettings.DEFAULTS);
+                new DefaultNatsConnectionFactory("other", nats::options, BrokerFixture.SETTINGS);
         try (ObjectWatch watch =
                 new ObjectStoreTemplate(factory).bucket("moved").watch(info -> all.add(text(info)))) {
             files.put("a", new byte[3]);

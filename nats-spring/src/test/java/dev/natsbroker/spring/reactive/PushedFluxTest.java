@@ -1,8 +1,8 @@
 package dev.natsbroker.spring.reactive;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -13,7 +13,6 @@ import reactor.core.publisher.Flux;
 import reactor.test.StepVerifier;
 
 class PushedFluxTest {
-    private static final Duration LIMIT = Duration.ofSeconds(10);
 
     private final ExecutorService threads = Executors.newSingleThreadExecutor();
     private final CountDownLatch pushed = new CountDownLatch(1);
@@ -68,7 +67,7 @@ class PushedFluxTest {
 
     private void awaitPushed() {
         try {
-            assertThat(pushed.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(pushed.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }

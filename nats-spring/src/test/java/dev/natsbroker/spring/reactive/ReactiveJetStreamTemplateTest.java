@@ -1,8 +1,9 @@
 package dev.natsbroker.spring.reactive;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.core.JetStreamException;
@@ -24,7 +25,6 @@ import reactor.test.StepVerifier;
 import tools.jackson.databind.json.JsonMapper;
 
 class ReactiveJetStreamTemplateTest {
-    private static final Duration LIMIT = Duration.ofSeconds(10);
 
     @RegisterExtension
     static final BrokerFixture nats = new BrokerFixture();
@@ -180,7 +180,7 @@ class ReactiveJetStreamTemplateTest {
                         .block(LIMIT))
                 .expectNext(new Order("resumed", 3))
                 .expectComplete()
-                .verify(Duration.ofSeconds(20));
+                .verify(LIMIT);
     }
 
     private static void restart() {

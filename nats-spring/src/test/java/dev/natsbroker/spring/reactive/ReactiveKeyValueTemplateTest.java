@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.reactive;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.BrokerFixture;
@@ -24,7 +25,6 @@ import reactor.test.StepVerifier;
 import tools.jackson.databind.json.JsonMapper;
 
 class ReactiveKeyValueTemplateTest {
-    private static final Duration LIMIT = Duration.ofSeconds(10);
 
     @RegisterExtension
     static final BrokerFixture nats = new BrokerFixture();
@@ -101,7 +101,7 @@ class ReactiveKeyValueTemplateTest {
                 .expectNext(3)
                 .expectComplete()
                 .verify(LIMIT);
-        StepVerifier.create(passing.put("b", 1, Duration.ofSeconds(1)).then(passing.get("b")))
+        StepVerifier.create(passing.put("b", 1, hour).then(passing.get("b")))
                 .expectNext(1)
                 .expectComplete()
                 .verify(LIMIT);

@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.reactive;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.BrokerFixture;
@@ -7,27 +9,34 @@ import dev.natsbroker.spring.FixedConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnectionException;
 import dev.natsbroker.spring.core.NatsTemplate;
 import dev.natsbroker.spring.core.NoRespondersException;
+import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.converter.JacksonConverter;
 import dev.natsbroker.spring.support.converter.PayloadConversionException;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.Connection;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.test.StepVerifier;
 import tools.jackson.databind.json.JsonMapper;
 
 class ReactiveNatsTemplateTest {
-    private static final Duration LIMIT = Duration.ofSeconds(10);
 
     @RegisterExtension
     static final BrokerFixture nats = new BrokerFixture();
 
     private Connection connection;
     private ReactiveNatsTemplate template;
+
+    private final Disposable.Composite publishers = Disposables.composite();
 
     record Order(String item, int count) {}
 
@@ -37,10 +46,19 @@ class ReactiveNatsTemplateTest {
         template = template(4);
     }
 
+    @AfterEach
+    void stopPublishing() {
+        publishers.dispose();
+    }
+
     private ReactiveNatsTemplate template(int buffer) {
         PayloadConverters converters = new PayloadConverters(new JacksonConverter(JsonMapper.shared()));
         FixedConnectionFactory connections = new FixedConnectionFactory(connection);
-        return new ReactiveNatsTemplate(new NatsTemplate(connections, converters), connections, converters, buffer);
+        return new ReactiveNatsTemplate(
+                new NatsTemplate(connections, converters, LIMIT, SendObservations.NONE),
+                connections,
+                converters,
+                buffer);
     }
 
     @Test
@@ -56,11 +74,10 @@ class ReactiveNatsTemplateTest {
 
     /** Subscribing is asynchronous, so what is published at once may come too early. */
     private void publishUntilReceived(String subject, Object value) {
-        Flux.interval(Duration.ofMillis(20))
-                .take(50)
+        publishers.add(Flux.interval(Duration.ofMillis(20))
                 .onBackpressureDrop()
                 .concatMap(tick -> template.publish(subject, value))
-                .subscribe(nothing -> {}, error -> {});
+                .subscribe(nothing -> {}, error -> {}));
     }
 
     @Test
@@ -101,10 +118,10 @@ class ReactiveNatsTemplateTest {
                 template.subscribe("reactive.shared", "workers", String.class),
                 template.subscribe("reactive.shared", "workers", String.class));
         StepVerifier.create(both.take(5).distinct())
-                .then(() -> Flux.range(0, 200)
+                .then(() -> publishers.add(Flux.range(0, Integer.MAX_VALUE)
                         .delayElements(Duration.ofMillis(10))
                         .concatMap(n -> template.publish("reactive.shared", "n" + n))
-                        .subscribe())
+                        .subscribe()))
                 .expectNextCount(5)
                 .expectComplete()
                 .verify(LIMIT);
@@ -115,7 +132,7 @@ class ReactiveNatsTemplateTest {
         StepVerifier.create(template.subscribe("reactive.slow", String.class), 1)
                 .then(() -> publishUntilReceived("reactive.slow", "x"))
                 .expectNext("x")
-                .thenAwait(Duration.ofMillis(500))
+                .then(() -> awaitUnsubscribed("reactive.slow"))
                 .thenRequest(10)
                 .expectNextCount(4)
                 .thenConsumeWhile("x"::equals) // one more may be on its way between two threads
@@ -140,6 +157,15 @@ class ReactiveNatsTemplateTest {
                 .expectError(NatsConnectionException.class)
                 .verify(LIMIT);
         assertThat(List.of(connection.getStatus())).containsExactly(Connection.Status.CLOSED);
+    }
+
+    /** The overflow ends the subscription at once; its error comes behind what is in the buffer. */
+    private void awaitUnsubscribed(String subject) {
+        List<CompletableFuture<?>> requests = new ArrayList<>();
+        await().pollInSameThread().until(() -> {
+            requests.add(connection.requestWithTimeout(subject, new byte[] {'x'}, Duration.ofHours(1)));
+            return requests.stream().anyMatch(CompletableFuture::isCompletedExceptionally); // no responders
+        });
     }
 
     private void close() {

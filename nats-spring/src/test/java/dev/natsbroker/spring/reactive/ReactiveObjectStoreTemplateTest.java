@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.reactive;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.BrokerFixture;
@@ -12,7 +13,6 @@ import io.nats.client.api.ObjectStoreConfiguration;
 import io.nats.client.api.StorageType;
 import java.io.FileNotFoundException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,6 @@ import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
 class ReactiveObjectStoreTemplateTest {
-    private static final Duration LIMIT = Duration.ofSeconds(10);
 
     @RegisterExtension
     static final BrokerFixture nats = new BrokerFixture();

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.reactive;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.BrokerFixture;
@@ -18,7 +19,6 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.contextpropagation.ObservationThreadLocalAccessor;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -29,7 +29,6 @@ import reactor.core.publisher.Mono;
 
 /** Observations, and so traces, go on between reactive code and messages without Reactor's automatic propagation. */
 class ReactiveTraceTest {
-    private static final Duration LONG = Duration.ofSeconds(10);
 
     @RegisterExtension
     static final BrokerFixture nats = new BrokerFixture();
@@ -59,7 +58,7 @@ class ReactiveTraceTest {
             }
         });
         return new ReactiveNatsTemplate(
-                new NatsTemplate(connections, converters, LONG, new SendObservations(registry, null, "default")),
+                new NatsTemplate(connections, converters, LIMIT, new SendObservations(registry, null, "default")),
                 connections,
                 converters);
     }
@@ -70,7 +69,7 @@ class ReactiveTraceTest {
         NatsConnectionFactory connections = nats.connectionFactory();
         ReactiveNatsTemplate template = observed(connections);
         ReactiveJetStreamTemplate jetStream = new ReactiveJetStreamTemplate(
-                new JetStreamTemplate(connections, converters, LONG, new SendObservations(registry, null, "default")),
+                new JetStreamTemplate(connections, converters, LIMIT, new SendObservations(registry, null, "default")),
                 connections,
                 converters);
         Observation request = Observation.start("http.server.requests", registry);
@@ -80,8 +79,8 @@ class ReactiveTraceTest {
                 .then(template.request("trace.nobody", "x", String.class).onErrorComplete())
                 .then(jetStream.publish("trace.nowhere", "x").onErrorComplete())
                 .contextWrite(context -> context.put(ObservationThreadLocalAccessor.KEY, request))
-                .block(LONG);
-        template.publish("trace.out", "x").block(LONG);
+                .block(LIMIT);
+        template.publish("trace.out", "x").block(LIMIT);
 
         // then
         String parent = request.toString();
@@ -103,7 +102,8 @@ class ReactiveTraceTest {
             });
         })) {
             assertThat(application.registry().getContainers()).hasSize(1);
-            assertThat(new NatsTemplate(connections, converters).request("trace.echo", "x", String.class))
+            assertThat(new NatsTemplate(connections, converters, LIMIT, SendObservations.NONE)
+                            .request("trace.echo", "x", String.class))
                     .isEqualTo("true");
         }
     }

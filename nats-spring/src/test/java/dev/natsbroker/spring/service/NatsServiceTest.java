@@ -1,8 +1,9 @@
 package dev.natsbroker.spring.service;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.annotation.ListenerContext;
@@ -19,7 +20,6 @@ import io.nats.service.InfoResponse;
 import io.nats.service.PingResponse;
 import io.nats.service.StatsResponse;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -53,8 +53,8 @@ class NatsServiceTest {
 
     private static Message request(String subject, String payload) throws Exception {
         return nats.client()
-                .requestWithTimeout(subject, payload.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(5))
-                .get(5, TimeUnit.SECONDS);
+                .requestWithTimeout(subject, payload.getBytes(StandardCharsets.UTF_8), LIMIT)
+                .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static String ask(String subject, String payload) throws Exception {
@@ -62,7 +62,7 @@ class NatsServiceTest {
     }
 
     private static Discovery discovery() {
-        return new Discovery(nats.client(), 300, 1);
+        return new Discovery(nats.client(), LIMIT.toMillis(), 1);
     }
 
     record Sum(int a, int b) {}
@@ -92,10 +92,10 @@ class NatsServiceTest {
             return CompletableFuture.completedFuture(number * number);
         }
 
-        @NatsEndpoint(value = "pair", queue = "none", concurrency = "2", executor = "threads", timeout = "5s")
+        @NatsEndpoint(value = "pair", queue = "none", concurrency = "2", executor = "threads", timeout = "5m")
         boolean pair() throws InterruptedException {
             together.countDown();
-            return together.await(3, TimeUnit.SECONDS);
+            return together.await(LIMIT.toSeconds(), TimeUnit.SECONDS);
         }
 
         @NatsEndpoint(value = "recovered", errorHandler = "recovery")
@@ -123,9 +123,9 @@ class NatsServiceTest {
         assertThat(ask("math.add", "{\"a\":1,\"b\":2}")).isEqualTo("3");
         assertThat(ask("math.square.7", "")).isEqualTo("49");
         assertThat(ask("math.recovered", "")).isEqualTo("recovered");
-        CompletableFuture<Message> other = nats.client().request("math.pair", new byte[0]);
+        CompletableFuture<Message> other = nats.client().requestWithTimeout("math.pair", new byte[0], LIMIT);
         assertThat(ask("math.pair", "")).isEqualTo("true");
-        assertThat(new String(other.get(5, TimeUnit.SECONDS).getData(), StandardCharsets.UTF_8))
+        assertThat(new String(other.get(LIMIT.toSeconds(), TimeUnit.SECONDS).getData(), StandardCharsets.UTF_8))
                 .isEqualTo("true");
     }
 

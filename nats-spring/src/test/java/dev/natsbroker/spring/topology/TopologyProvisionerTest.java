@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.topology;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,14 +28,12 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class TopologyProvisionerTest {
-    private static final Duration LONG = Duration.ofSeconds(10);
 
     @RegisterExtension
     static final BrokerFixture nats = new BrokerFixture();
@@ -205,7 +205,7 @@ class TopologyProvisionerTest {
         DefaultNatsConnectionFactory late = new DefaultNatsConnectionFactory(
                 "late",
                 nats::options,
-                new ConnectionSettings(StartupMode.BACKGROUND, LONG, Duration.ofMillis(20), LONG));
+                new ConnectionSettings(StartupMode.BACKGROUND, LIMIT, Duration.ofMillis(20), LIMIT));
         TopologyProvisioner provisioner =
                 new TopologyProvisioner(late, streamsOnly(stream().build()), Provision.CREATE, Duration.ofMillis(50));
 
@@ -215,8 +215,7 @@ class TopologyProvisionerTest {
         nats.restart();
 
         // then
-        Awaitility.await()
-                .ignoreExceptions()
+        await().ignoreExceptions()
                 .untilAsserted(() -> assertThat(
                                 late.getConnection().jetStreamManagement().getStreamNames())
                         .contains(name));
@@ -228,18 +227,18 @@ class TopologyProvisionerTest {
     void shouldAskAgainWhenTheServerDoesNotAnswer() throws Exception {
         // given
         TopologyProvisioner provisioner = new TopologyProvisioner(
-                factory, streamsOnly(stream().build()), Provision.CREATE, LONG, LONG, Duration.ofMillis(50));
+                factory, streamsOnly(stream().build()), Provision.CREATE, LIMIT, LIMIT, Duration.ofMillis(50));
         Statistics sent = factory.getConnection().getStatistics();
         long before = sent.getOutMsgs();
         nats.beSilent();
 
         // when
         CompletableFuture<Void> started = CompletableFuture.runAsync(provisioner::start);
-        Awaitility.await().until(() -> sent.getOutMsgs() >= before + 2);
+        await().until(() -> sent.getOutMsgs() >= before + 2);
         nats.goOn();
 
         // then
-        started.get(20, TimeUnit.SECONDS);
+        started.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         assertThat(jetStream.getStreamNames()).contains(name);
     }
 
@@ -260,8 +259,7 @@ class TopologyProvisionerTest {
         nats.goOn();
 
         // then
-        Awaitility.await()
-                .untilAsserted(() -> assertThat(jetStream.getStreamNames()).contains(name));
+        await().untilAsserted(() -> assertThat(jetStream.getStreamNames()).contains(name));
         provisioner.stop();
     }
 
@@ -275,16 +273,15 @@ class TopologyProvisionerTest {
         factory.getConnection()
                 .createDispatcher(request -> attempts.incrementAndGet())
                 .subscribe("$JS.API.STREAM.CREATE." + name);
-        factory.getConnection().flush(LONG);
+        factory.getConnection().flush(LIMIT);
 
         // when
         late.connected.complete(factory.getConnection());
-        Awaitility.await().until(() -> attempts.get() >= 2);
+        await().until(() -> attempts.get() >= 2);
         jetStream.deleteStream(name + "2");
 
         // then
-        Awaitility.await()
-                .untilAsserted(() -> assertThat(jetStream.getStreamNames()).contains(name));
+        await().untilAsserted(() -> assertThat(jetStream.getStreamNames()).contains(name));
         provisioner.stop();
     }
 
@@ -303,14 +300,13 @@ class TopologyProvisionerTest {
                 }));
 
         // then
-        Awaitility.await()
-                .untilAsserted(() -> assertThat(jetStream.getStreamNames()).contains(name));
+        await().untilAsserted(() -> assertThat(jetStream.getStreamNames()).contains(name));
         provisioner.stop();
     }
 
     private TopologyProvisioner startLate(NatsConnectionFactory late) {
         TopologyProvisioner provisioner = new TopologyProvisioner(
-                late, streamsOnly(stream().build()), Provision.CREATE, Duration.ZERO, Duration.ofMillis(20), LONG);
+                late, streamsOnly(stream().build()), Provision.CREATE, Duration.ZERO, Duration.ofMillis(20), LIMIT);
         provisioner.start();
         return provisioner;
     }
@@ -372,7 +368,7 @@ class TopologyProvisionerTest {
     }
 
     private void provision(Topology topology, Provision provision) {
-        new TopologyProvisioner(factory, topology, provision, LONG).start();
+        new TopologyProvisioner(factory, topology, provision, LIMIT).start();
     }
 
     private long maxMessages() throws Exception {

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.transaction;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +14,6 @@ import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
@@ -47,7 +47,7 @@ class TransactionalPublisherTest {
     void subscribe() throws Exception {
         publisher = new TransactionalPublisher(connection::publish, new PayloadConverters());
         subscription = connection.subscribe("tx.>");
-        connection.flush(Duration.ofSeconds(5));
+        connection.flush(LIMIT);
     }
 
     /** Transactions about nothing. */
@@ -84,12 +84,12 @@ class TransactionalPublisherTest {
 
     /** All that was published so far. */
     private List<String> published() throws Exception {
-        connection.flush(Duration.ofSeconds(5));
+        connection.publish("tx.marker", new byte[0]);
         List<String> texts = new ArrayList<>();
-        Message message = subscription.nextMessage(Duration.ofMillis(50));
-        while (message != null) {
+        Message message = subscription.nextMessage(LIMIT);
+        while (!message.getSubject().equals("tx.marker")) {
             texts.add(new String(message.getData(), StandardCharsets.UTF_8));
-            message = subscription.nextMessage(Duration.ofMillis(50));
+            message = subscription.nextMessage(LIMIT);
         }
         return texts;
     }
@@ -100,7 +100,7 @@ class TransactionalPublisherTest {
         publisher.publish("tx.a", "1", new Headers().put("X", "y"));
 
         // then
-        Message message = subscription.nextMessage(Duration.ofSeconds(5));
+        Message message = subscription.nextMessage(LIMIT);
         assertThat(message.getHeaders().getFirst("X")).isEqualTo("y");
         assertThat(message.getHeaders().getFirst("Content-Type")).isEqualTo("text/plain");
     }
@@ -238,7 +238,7 @@ class TransactionalPublisherTest {
                 MessageBuilder.withPayload("hello").setHeader("Name", "value").build()));
 
         // then
-        Message received = subscription.nextMessage(Duration.ofSeconds(5));
+        Message received = subscription.nextMessage(LIMIT);
         assertThat(received.getData()).asString().isEqualTo("hello");
         assertThat(received.getHeaders().getLast("Name")).isEqualTo("value");
         assertThat(received.getHeaders().getLast("Content-Type")).isEqualTo("text/plain");
@@ -253,7 +253,7 @@ class TransactionalPublisherTest {
         });
 
         // then
-        assertThat(subscription.nextMessage(Duration.ofSeconds(5)).getData()).containsExactly(1);
-        assertThat(subscription.nextMessage(Duration.ofSeconds(5)).getData()).isEmpty();
+        assertThat(subscription.nextMessage(LIMIT).getData()).containsExactly(1);
+        assertThat(subscription.nextMessage(LIMIT).getData()).isEmpty();
     }
 }

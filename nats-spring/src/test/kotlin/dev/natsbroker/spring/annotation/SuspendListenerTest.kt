@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.annotation
 
+import dev.natsbroker.spring.Wait.await
+import dev.natsbroker.spring.Wait.LIMIT
 import dev.natsbroker.spring.BrokerFixture
 import dev.natsbroker.spring.service.NatsEndpoint
 import dev.natsbroker.spring.service.NatsService
@@ -18,7 +20,6 @@ import kotlinx.coroutines.flow.flowOf
 import kotlinx.coroutines.yield
 import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.assertThatThrownBy
-import org.awaitility.Awaitility.await
 import org.junit.jupiter.api.BeforeEach
 import org.junit.jupiter.api.Test
 import org.junit.jupiter.api.extension.RegisterExtension
@@ -52,7 +53,7 @@ class SuspendListenerTest {
     }
 
     private fun ask(subject: String, payload: String) =
-        nats.client().requestWithTimeout(subject, payload.toByteArray(), Duration.ofSeconds(5)).get(5, TimeUnit.SECONDS)
+        nats.client().requestWithTimeout(subject, payload.toByteArray(), LIMIT).get(LIMIT.toSeconds(), TimeUnit.SECONDS)
 
     class Replying {
         @NatsListener("double.{unit}")
@@ -75,7 +76,7 @@ class SuspendListenerTest {
         val calls = CopyOnWriteArrayList<String>()
         val goOn = CompletableDeferred<Unit>()
 
-        @JetStreamListener(stream = "SUSPEND", consumer = "one", retryDelay = "1ms")
+        @JetStreamListener(stream = "SUSPEND", consumer = "one", retryDelay = "1ms", ackWait = "1h")
         suspend fun on(text: String) {
             calls.add(text)
             goOn.await()

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.callout.oidc;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,14 +28,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.security.oauth2.jwt.Jwt;
 
 class OidcAuthCalloutTest {
-    private static final Duration LONG = Duration.ofSeconds(20);
 
     @RegisterExtension
     final LogCapture log = new LogCapture();
 
     private final MockIssuer issuer = new MockIssuer();
     private final AtomicLong nanoTime = new AtomicLong();
-    private final OidcAuthCallout callout = callout(LONG);
+    private final OidcAuthCallout callout = callout(LIMIT);
 
     OidcAuthCalloutTest() throws IOException {}
 
@@ -182,7 +182,7 @@ class OidcAuthCalloutTest {
 
     @Test
     void shouldInsistOnAnAudience() {
-        assertThatThrownBy(() -> new IssuerJwtDecoder(issuer.url(), List.of(), LONG))
+        assertThatThrownBy(() -> new IssuerJwtDecoder(issuer.url(), List.of(), LIMIT))
                 .hasMessageContaining("audience");
     }
 }

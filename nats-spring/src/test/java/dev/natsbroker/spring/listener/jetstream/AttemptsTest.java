@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-import static dev.natsbroker.spring.listener.jetstream.JetStreamFixture.await;
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static dev.natsbroker.spring.listener.jetstream.JetStreamFixture.quickRetries;
 import static dev.natsbroker.spring.listener.jetstream.JetStreamFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -146,9 +147,10 @@ class AttemptsTest {
                 .getStreamContext(fixture.stream())
                 .createOrUpdateConsumer(ConsumerConfiguration.builder()
                         .durable(fixture.consumer())
+                        .ackWait(JetStreamFixture.ACK_WAIT)
                         .build());
         for (int i = 0; i < 7; i++) {
-            earlier.next().nak();
+            earlier.next(LIMIT).nak();
         }
 
         // when

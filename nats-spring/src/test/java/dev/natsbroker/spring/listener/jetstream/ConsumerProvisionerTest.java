@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +14,7 @@ import dev.natsbroker.spring.topology.TopologyException;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
@@ -46,13 +48,17 @@ class ConsumerProvisionerTest {
         return provisioner(settings, StreamDefinitions.NONE).consumer();
     }
 
+    /** Without the fixture's ack wait: what is not set is left as the server has it. */
+    private ConsumerSettings.Builder consumerSettings() {
+        return ConsumerSettings.builder(fixture.stream(), fixture.consumer());
+    }
+
     @Test
     void shouldCreateADeclaredStreamOnly() {
         // given
-        ConsumerProvisioner undeclared = provisioner(fixture.consumerSettings(), StreamDefinitions.NONE);
+        ConsumerProvisioner undeclared = provisioner(consumerSettings(), StreamDefinitions.NONE);
         ConsumerProvisioner declared = provisioner(
-                fixture.consumerSettings(),
-                name -> name.equals(fixture.stream()) ? fixture.streamConfiguration() : null);
+                consumerSettings(), name -> name.equals(fixture.stream()) ? fixture.streamConfiguration() : null);
 
         // then
         assertThatThrownBy(() -> undeclared.stream())
@@ -74,7 +80,7 @@ class ConsumerProvisionerTest {
         fixture.createStream();
 
         // then
-        assertThatThrownBy(() -> provision(fixture.consumerSettings().provision(provision)))
+        assertThatThrownBy(() -> provision(consumerSettings().provision(provision)))
                 .isInstanceOf(TopologyException.class)
                 .hasMessageContaining("does not exist; create it, or set the listener's provision to create")
                 .hasMessageContaining("it is " + provision.name().toLowerCase(Locale.ROOT));
@@ -86,7 +92,7 @@ class ConsumerProvisionerTest {
         existing();
 
         // then
-        assertThatThrownBy(() -> provision(fixture.consumerSettings()
+        assertThatThrownBy(() -> provision(consumerSettings()
                         .filterSubjects(fixture.subject("b"))
                         .deliverPolicy(DeliverPolicy.New)
                         .maxAckPending(20)
@@ -127,12 +133,12 @@ class ConsumerProvisionerTest {
         existing();
 
         // then
-        assertThat(provision(fixture.consumerSettings()
+        assertThat(provision(consumerSettings()
                         .filterSubjects(fixture.subject("a"))
                         .maxAckPending(10)
                         .provision(Provision.VALIDATE)))
                 .isNotNull();
-        assertThat(provision(fixture.consumerSettings().maxAckPending(99).provision(Provision.NONE)))
+        assertThat(provision(consumerSettings().maxAckPending(99).provision(Provision.NONE)))
                 .isNotNull();
     }
 
@@ -142,7 +148,7 @@ class ConsumerProvisionerTest {
         existing();
 
         // when
-        ConsumerConfiguration updated = provision(fixture.consumerSettings()
+        ConsumerConfiguration updated = provision(consumerSettings()
                         .filterSubjects(fixture.subject("b"))
                         .maxAckPending(20)
                         .provision(Provision.UPDATE))
@@ -152,7 +158,7 @@ class ConsumerProvisionerTest {
         assertThat(updated.getMaxAckPending()).isEqualTo(20);
         assertThat(updated.getFilterSubjects()).containsExactly(fixture.subject("b"));
         assertThat(updated.getAckWait()).isEqualTo(Duration.ofSeconds(5));
-        assertThatThrownBy(() -> provision(fixture.consumerSettings()
+        assertThatThrownBy(() -> provision(consumerSettings()
                         .filterSubjects(fixture.subject("b"))
                         .deliverPolicy(DeliverPolicy.New)
                         .provision(Provision.UPDATE)))
@@ -168,9 +174,8 @@ class ConsumerProvisionerTest {
         existing();
 
         // then
-        assertThatThrownBy(() -> provision(fixture.consumerSettings()
-                        .filterSubjects(fixture.subject("a"))
-                        .mode(DeliveryMode.PUSH)))
+        assertThatThrownBy(() -> provision(
+                        consumerSettings().filterSubjects(fixture.subject("a")).mode(DeliveryMode.PUSH)))
                 .hasMessageContaining("mode is pull, wanted is push");
     }
 
@@ -180,9 +185,11 @@ class ConsumerProvisionerTest {
         // given
         try (NatsBroker broker = NatsBroker.start(
                         BrokerOptions.builder().host("127.0.0.1").port(0).build());
-                Connection connection = Nats.connect(broker.clientUri().toString())) {
-            ConsumerProvisioner provisioner =
-                    provisioner(connection, fixture.consumerSettings(), StreamDefinitions.NONE);
+                Connection connection = Nats.connect(Options.builder()
+                        .server(broker.clientUri().toString())
+                        .connectionTimeout(LIMIT)
+                        .build())) {
+            ConsumerProvisioner provisioner = provisioner(connection, consumerSettings(), StreamDefinitions.NONE);
 
             // then
             assertThatThrownBy(() -> provisioner.stream())

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-import static dev.natsbroker.spring.listener.jetstream.JetStreamFixture.await;
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static dev.natsbroker.spring.listener.jetstream.JetStreamFixture.quickRetries;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,7 +14,6 @@ import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.impl.Headers;
 import java.io.ByteArrayOutputStream;
-import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -156,7 +156,7 @@ class DeadLetterSizeTest {
     void shouldGivePartsToSubscribersToo() throws Exception {
         // given
         Subscription subscriber = fixture.connection().subscribe(fixture.deadLetters());
-        fixture.connection().flush(Duration.ofSeconds(5));
+        fixture.connection().flush(LIMIT);
         fixture.createStream();
         JetStreamListenerContainer container = failing();
         byte[] payload = random((int) fixture.connection().getMaxPayload());
@@ -166,8 +166,8 @@ class DeadLetterSizeTest {
 
         // then
         await().until(() -> container.getJetStreamState().terminated() == 1);
-        Message first = subscriber.nextMessage(Duration.ofSeconds(5));
-        Message second = subscriber.nextMessage(Duration.ofSeconds(5));
+        Message first = subscriber.nextMessage(LIMIT);
+        Message second = subscriber.nextMessage(LIMIT);
         assertThat(join(List.of(first, second))).isEqualTo(payload);
     }
 }

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
 import static dev.natsbroker.spring.listener.jetstream.JetStreamFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +9,6 @@ import dev.natsbroker.spring.core.NatsHeaders;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import io.nats.client.api.ConsumerConfiguration;
-import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -35,13 +35,13 @@ class FetchedMessagesTest {
     private Message fetch() throws Exception {
         return fixture.connection()
                 .getConsumerContext(fixture.stream(), fixture.consumer())
-                .next(JetStreamFixture.LIMIT);
+                .next(LIMIT);
     }
 
     @Test
     void shouldSettleOnce() throws Exception {
         // given
-        Ack ack = Ack.of(fetch(), JetStreamFixture.LIMIT);
+        Ack ack = Ack.of(fetch(), LIMIT);
 
         // when
         ack.nak();
@@ -51,7 +51,7 @@ class FetchedMessagesTest {
         assertThat(ack.isSettled()).isTrue();
         Message again = fetch();
         assertThat(again.metaData().deliveredCount()).isEqualTo(2);
-        Ack.of(again, JetStreamFixture.LIMIT).ackSync();
+        Ack.of(again, LIMIT).ackSync();
         fixture.awaitAllAcknowledged(1);
     }
 
@@ -59,8 +59,8 @@ class FetchedMessagesTest {
     void shouldMakeADeadLetter() throws Exception {
         // given
         fixture.createDeadLetterStream();
-        DeadLetterPublisher letters = new DeadLetterPublisher(
-                fixture.deadLetters(), JetStreamOptions.defaultOptions(), Duration.ofSeconds(5));
+        DeadLetterPublisher letters =
+                new DeadLetterPublisher(fixture.deadLetters(), JetStreamOptions.defaultOptions(), LIMIT);
 
         // when
         letters.publish(fetch(), new IllegalStateException("never"));

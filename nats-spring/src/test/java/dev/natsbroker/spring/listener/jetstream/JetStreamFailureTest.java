@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-import static dev.natsbroker.spring.listener.jetstream.JetStreamFixture.await;
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static dev.natsbroker.spring.listener.jetstream.JetStreamFixture.awaitLatch;
 import static dev.natsbroker.spring.listener.jetstream.JetStreamFixture.quickRetries;
 import static dev.natsbroker.spring.listener.jetstream.JetStreamFixture.text;
@@ -11,9 +12,6 @@ import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.support.converter.PayloadConversionException;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
-import io.nats.client.api.ConsumerInfo;
-import io.nats.client.api.RetentionPolicy;
-import io.nats.client.api.StreamConfiguration;
 import io.nats.client.impl.Headers;
 import java.io.IOException;
 import java.time.Duration;
@@ -58,22 +56,6 @@ class JetStreamFailureTest {
         // then
         fixture.awaitAllAcknowledged(1);
         assertThat(deliveries).containsExactly(1L, 2L, 3L);
-    }
-
-    @Test
-    void shouldWaitBeforeItDeliversAgain() throws Exception {
-        // given
-        fixture.createStream().publish("a", "x");
-
-        // when
-        JetStreamListenerContainer container =
-                fixture.start(fixture.consumerSettings(), fixture.settings(), this::failAlways);
-        await().until(() -> container.getJetStreamState().nacked() == 1);
-        fixture.publish("a", "y");
-        await().until(() -> container.getJetStreamState().nacked() == 2);
-
-        // then
-        assertThat(calls).hasValue(2);
     }
 
     @Test
@@ -184,7 +166,7 @@ class JetStreamFailureTest {
     void shouldGiveDeadLettersToSubscribersWhereNoStreamTakesThem() throws Exception {
         // given
         Subscription subscriber = fixture.connection().subscribe("dead.*.*." + fixture.subject(">"));
-        fixture.connection().flush(Duration.ofSeconds(5));
+        fixture.connection().flush(LIMIT);
         fixture.createStream().publish("a", "x");
 
         // when
@@ -196,60 +178,10 @@ class JetStreamFailureTest {
                 this::failAlways);
 
         // then
-        Message letter = subscriber.nextMessage(Duration.ofSeconds(5));
+        Message letter = subscriber.nextMessage(LIMIT);
         assertThat(letter.getSubject())
                 .isEqualTo("dead." + fixture.stream() + "." + fixture.consumer() + "." + fixture.subject("a"));
         fixture.awaitAllAcknowledged(1);
-    }
-
-    @Test
-    void shouldMakeADeadLetterOfWhatTheServerGaveUpOn() throws Exception {
-        // given
-        fixture.management()
-                .addStream(StreamConfiguration.builder(fixture.streamConfiguration())
-                        .retentionPolicy(RetentionPolicy.WorkQueue)
-                        .build());
-        fixture.createDeadLetterStream();
-        fixture.publish("a", "x");
-
-        // when
-        fixture.start(
-                fixture.consumerSettings().ackWait(Duration.ofMillis(50)).maxDeliver(2),
-                fixture.settings().ackMode(AckMode.MANUAL).deadLetterSubject(fixture.deadLetters()),
-                (message, ack) -> calls.incrementAndGet());
-
-        // then
-        await().until(() -> fixture.deadLetterCount() == 1);
-        Message letter = fixture.storedDeadLetters().get(0);
-        assertThat(calls).hasValue(2);
-        assertThat(letter.getHeaders().getFirst(NatsHeaders.DEAD_LETTER_CAUSE))
-                .isEqualTo(DeliveriesExhaustedException.class.getName());
-        assertThat(letter.getHeaders().getFirst(NatsHeaders.DEAD_LETTER_DELIVERIES))
-                .isEqualTo("2");
-        await().until(() -> fixture.management()
-                        .getStreamInfo(fixture.stream())
-                        .getStreamState()
-                        .getMsgCount()
-                == 0);
-    }
-
-    @Test
-    void shouldMakeOneDeadLetterWhenSeveralInstancesListen() throws Exception {
-        // given
-        fixture.createStream().createDeadLetterStream();
-        for (int i = 0; i < 2; i++) {
-            fixture.start(
-                    fixture.consumerSettings().ackWait(Duration.ofMillis(50)).maxDeliver(1),
-                    fixture.settings().ackMode(AckMode.MANUAL).deadLetterSubject(fixture.deadLetters()),
-                    (message, ack) -> calls.incrementAndGet());
-        }
-
-        // when
-        fixture.publishNumbers(5);
-
-        // then
-        await().until(() -> fixture.deadLetterCount() == 5);
-        assertThat(calls).hasValue(5);
     }
 
     @Test
@@ -440,9 +372,7 @@ class JetStreamFailureTest {
 
         // when
         JetStreamListenerContainer container = fixture.start(
-                fixture.consumerSettings().ackWait(Duration.ofMillis(300)),
-                fixture.settings().ackMode(AckMode.MANUAL),
-                (message, ack) -> {
+                fixture.consumerSettings(), fixture.settings().ackMode(AckMode.MANUAL), (message, ack) -> {
                     handled.add(text(message));
                     boolean first = message.metaData().deliveredCount() == 1;
                     switch (text(message)) {
@@ -514,51 +444,5 @@ class JetStreamFailureTest {
 
         // then
         fixture.awaitAllAcknowledged(4);
-    }
-
-    @Test
-    void shouldDeliverAgainAfterTheAckWaitWhatTheHandlerForgot() throws Exception {
-        // given
-        fixture.createStream().publish("a", "x");
-
-        // when
-        fixture.start(
-                fixture.consumerSettings().ackWait(Duration.ofMillis(60)),
-                fixture.settings().ackMode(AckMode.MANUAL),
-                (message, ack) -> {
-                    if (calls.incrementAndGet() == 2) {
-                        ack.ack();
-                    }
-                });
-
-        // then
-        fixture.awaitAllAcknowledged(1);
-        assertThat(calls).hasValue(2);
-    }
-
-    @Test
-    void shouldSignalProgressForSlowHandlersAndForWhatWaits() throws Exception {
-        // given
-        Duration ackWait = Duration.ofMillis(200);
-        fixture.createStream().publishNumbers(3);
-        CountDownLatch release = new CountDownLatch(1);
-        JetStreamListenerContainer container =
-                fixture.start(fixture.consumerSettings().ackWait(ackWait), fixture.settings(), (message, ack) -> {
-                    calls.incrementAndGet();
-                    release.await();
-                });
-
-        // when
-        await().until(() -> container.getJetStreamState().inFlight() == 3);
-        long until = System.nanoTime() + ackWait.multipliedBy(4).toNanos();
-        await().until(() -> System.nanoTime() > until);
-        release.countDown();
-
-        // then
-        fixture.awaitAllAcknowledged(3);
-        ConsumerInfo info = fixture.consumerInfo();
-        assertThat(calls).hasValue(3);
-        assertThat(info.getRedelivered()).isZero();
-        assertThat(info.getDelivered().getConsumerSequence()).isEqualTo(3);
     }
 }

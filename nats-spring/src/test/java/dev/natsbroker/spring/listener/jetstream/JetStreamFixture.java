@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.BrokerFixture;
@@ -24,14 +26,14 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** A stream of its own for each test, and containers that are stopped after it. */
 final class JetStreamFixture implements AfterEachCallback {
-    static final Duration LIMIT = Duration.ofSeconds(10);
+
+    /** Outlasts a test, so that it cannot make up for a message that the listener has failed to give back. */
+    static final Duration ACK_WAIT = Duration.ofHours(1);
 
     private final BrokerFixture nats;
     private final List<JetStreamListenerContainer> containers = new ArrayList<>();
@@ -41,10 +43,6 @@ final class JetStreamFixture implements AfterEachCallback {
     JetStreamFixture(BrokerFixture nats) {
         this.nats = nats;
         this.connection = nats.connect();
-    }
-
-    static ConditionFactory await() {
-        return Awaitility.await().atMost(LIMIT).pollInterval(Duration.ofMillis(5));
     }
 
     static void awaitLatch(CountDownLatch latch) throws InterruptedException {
@@ -172,11 +170,16 @@ final class JetStreamFixture implements AfterEachCallback {
     }
 
     ConsumerSettings.Builder consumerSettings() {
-        return ConsumerSettings.builder(stream(), consumer());
+        return ConsumerSettings.builder(stream(), consumer()).ackWait(ACK_WAIT);
     }
 
+    /** No timeout of these runs out in a test, and no new pull request makes up for one that was lost. */
     ListenerSettings.Builder settings() {
-        return ListenerSettings.builder("listener-" + id).retryInterval(Duration.ofMillis(50));
+        return ListenerSettings.builder("listener-" + id)
+                .retryInterval(Duration.ofMillis(50))
+                .pullExpires(Duration.ofHours(1))
+                .confirmTimeout(LIMIT)
+                .shutdownTimeout(LIMIT);
     }
 
     /** Retries that do not hold up a test. */

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-import static dev.natsbroker.spring.listener.jetstream.JetStreamFixture.await;
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static dev.natsbroker.spring.listener.jetstream.JetStreamFixture.awaitLatch;
 import static dev.natsbroker.spring.listener.jetstream.JetStreamFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -262,7 +263,7 @@ class JetStreamLifecycleTest {
         return nats.connect()
                 .jetStream()
                 .subscribe(null, PullSubscribeOptions.bind(fixture.stream(), fixture.consumer()))
-                .fetch(count, Duration.ofSeconds(5));
+                .fetch(count, LIMIT);
     }
 
     @ParameterizedTest

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-import static dev.natsbroker.spring.listener.jetstream.JetStreamFixture.await;
+import static dev.natsbroker.spring.Wait.LIMIT;
+import static dev.natsbroker.spring.Wait.await;
 import static dev.natsbroker.spring.listener.jetstream.JetStreamFixture.awaitLatch;
 import static dev.natsbroker.spring.listener.jetstream.JetStreamFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -101,7 +102,7 @@ class JetStreamListenerContainerTest {
 
         // when
         fixture.start(fixture.consumerSettings(), fixture.settings().concurrency(4), (message, ack) -> {
-            together.await(10, TimeUnit.SECONDS);
+            together.await(LIMIT.toSeconds(), TimeUnit.SECONDS);
             handle(message);
         });
 
@@ -277,7 +278,7 @@ class JetStreamListenerContainerTest {
         String deliverSubject =
                 fixture.consumerInfo().getConsumerConfiguration().getDeliverSubject();
         Subscription answers = fixture.connection().subscribe("flow.control");
-        fixture.connection().flush(Duration.ofSeconds(5));
+        fixture.connection().flush(LIMIT);
 
         // when: the answer to the flow control message itself was lost
         try (Socket server = new Socket("127.0.0.1", nats.broker().port())) {
@@ -287,7 +288,7 @@ class JetStreamListenerContainerTest {
             server.getOutputStream().write(JetStreamFixture.bytes(lines));
 
             // then
-            assertThat(answers.nextMessage(JetStreamFixture.LIMIT)).isNotNull();
+            assertThat(answers.nextMessage(LIMIT)).isNotNull();
         }
     }
 
@@ -377,7 +378,7 @@ class JetStreamListenerContainerTest {
         fixture.start(
                 fixture.consumerSettings()
                         .filterSubjects(fixture.subject("a"), fixture.subject("b.*"))
-                        .ackWait(Duration.ofSeconds(7))
+                        .ackWait(Duration.ofMinutes(7))
                         .maxAckPending(11)
                         .maxDeliver(4)
                         .headersOnly(true)
@@ -393,7 +394,7 @@ class JetStreamListenerContainerTest {
         awaitHandled(fixture.subject("a") + ":0", fixture.subject("b.c") + ":0");
         var configuration = fixture.consumerInfo().getConsumerConfiguration();
         assertThat(configuration.getFilterSubjects()).containsExactly(fixture.subject("a"), fixture.subject("b.*"));
-        assertThat(configuration.getAckWait()).isEqualTo(Duration.ofSeconds(7));
+        assertThat(configuration.getAckWait()).isEqualTo(Duration.ofMinutes(7));
         assertThat(configuration.getMaxAckPending()).isEqualTo(11);
         assertThat(configuration.getMaxDeliver()).isEqualTo(4);
         assertThat(configuration.isHeadersOnly()).isTrue();
@@ -403,22 +404,46 @@ class JetStreamListenerContainerTest {
 
     @Test
     void shouldHandleBatches() throws Exception {
-        // given
+        // given: a first batch holds the handler up until all others wait, so that they are not cut short by the batch
+        // wait
         BlockingQueue<List<String>> batches = new LinkedBlockingQueue<>();
-        fixture.createStream().publishNumbers(25);
+        CountDownLatch release = new CountDownLatch(1);
+        fixture.createStream().publish("first", "first");
+        JetStreamListenerContainer container = fixture.startBatch(
+                fixture.consumerSettings(), fixture.settings().batchSize(10), (messages, ack) -> {
+                    batches.add(messages.stream().map(JetStreamFixture::text).toList());
+                    release.await();
+                });
+        assertThat(batches.poll(LIMIT.toSeconds(), TimeUnit.SECONDS)).containsExactly("first");
+        fixture.publishNumbers(25);
+        await().until(() -> container.getJetStreamState().inFlight() == 26);
 
         // when
-        fixture.startBatch(
-                fixture.consumerSettings(),
-                fixture.settings().batchSize(10).batchWait(Duration.ofMillis(300)),
-                (messages, ack) -> batches.add(
-                        messages.stream().map(JetStreamFixture::text).toList()));
+        release.countDown();
 
         // then
         await().until(() -> batches.size() == 3);
         assertThat(batches).extracting(List::size).containsExactly(10, 10, 5);
         assertThat(batches.stream().flatMap(List::stream)).containsExactly(numbers(25));
-        fixture.awaitAllAcknowledged(25);
+        fixture.awaitAllAcknowledged(26);
+    }
+
+    @Test
+    void shouldWaitForABatchToFill() throws Exception {
+        // given
+        BlockingQueue<Integer> sizes = new LinkedBlockingQueue<>();
+        fixture.createStream().publish("a", "first");
+        JetStreamListenerContainer container = fixture.startBatch(
+                fixture.consumerSettings(),
+                fixture.settings().batchSize(2).batchWait(Duration.ofHours(1)),
+                (messages, ack) -> sizes.add(messages.size()));
+        await().until(() -> container.getJetStreamState().inFlight() == 1);
+
+        // when
+        fixture.publish("a", "second");
+
+        // then
+        assertThat(sizes.poll(LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo(2);
     }
 
     @Test
