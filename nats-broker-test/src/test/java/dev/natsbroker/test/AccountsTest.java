@@ -1,5 +1,6 @@
 package dev.natsbroker.test;
 
+import static dev.natsbroker.test.SlowMachine.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +11,6 @@ import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.Subscription;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -40,7 +40,7 @@ class AccountsTest {
         return Nats.connect(Options.builder()
                 .server(broker.clientUri().toString())
                 .userInfo(user, "secret")
-                .connectionTimeout(SlowMachine.LONG)
+                .connectionTimeout(LIMIT)
                 .maxReconnects(0)
                 .build());
     }
@@ -51,16 +51,16 @@ class AccountsTest {
                 Connection audit = connect(broker, "audit")) {
             // given
             Subscription orders = audit.subscribe("orders.>");
-            audit.flush(SlowMachine.LONG);
+            audit.flush(LIMIT);
 
             // when
             shop.publish("orders.new", new byte[] {42});
             audit.publish("reports.new", new byte[0]);
 
             // then
-            assertThat(orders.nextMessage(SlowMachine.LONG).getData()).containsExactly(42);
-            nats.published("orders.>").awaitCount(1);
-            nats.inAccount("AUDIT").published("reports.>").awaitCount(1);
+            assertThat(orders.nextMessage(LIMIT).getData()).containsExactly(42);
+            nats.published("orders.>").awaitCount(1, LIMIT);
+            nats.inAccount("AUDIT").published("reports.>").awaitCount(1, LIMIT);
             nats.published("reports.>").isEmpty();
         }
     }
@@ -71,7 +71,7 @@ class AccountsTest {
                 Connection audit = connect(broker, "audit")) {
             assertThat(faults.inAccount("AUDIT").disconnectAll()).isEqualTo(1);
 
-            shop.flush(SlowMachine.LONG);
+            shop.flush(LIMIT);
             assertThat(audit.getServerInfo()).isNotNull();
         }
     }
@@ -107,14 +107,13 @@ class AccountsTest {
             assertThat(accountOf(shop)).isEqualTo("SHOP");
 
             audit.publish("reports.new", new byte[0]);
-            nats.published("reports.>").awaitCount(1);
+            nats.published("reports.>").awaitCount(1, LIMIT);
         }
     }
 
     private static String accountOf(Connection connection) throws Exception {
-        byte[] info = connection
-                .request("$SYS.REQ.USER.INFO", new byte[0], Duration.ofSeconds(20))
-                .getData();
+        byte[] info =
+                connection.request("$SYS.REQ.USER.INFO", new byte[0], LIMIT).getData();
         return new String(info, StandardCharsets.UTF_8).replaceAll(".*\"account\":\"([^\"]*)\".*", "$1");
     }
 }

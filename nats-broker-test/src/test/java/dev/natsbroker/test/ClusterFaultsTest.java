@@ -1,6 +1,6 @@
 package dev.natsbroker.test;
 
-import static dev.natsbroker.test.SlowMachine.LONG;
+import static dev.natsbroker.test.SlowMachine.LIMIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -18,10 +18,12 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Links and servers of a cluster that fail, seen by clients that stay at their servers. */
 @EmbeddedNats(servers = 3, virtualTime = true)
+@Tag("full")
 class ClusterFaultsTest {
     private static final Duration DELAY = Duration.ofSeconds(5);
 
@@ -32,10 +34,10 @@ class ClusterFaultsTest {
     private record Listener(Connection client, Subscription subscription) {
         /** What its server has delivered since the last call. */
         List<String> received() throws Exception {
-            client.flush(LONG);
+            client.flush(LIMIT);
             List<String> texts = new ArrayList<>();
             while (subscription.getPendingMessageCount() > 0) {
-                texts.add(new String(subscription.nextMessage(LONG).getData(), UTF_8));
+                texts.add(new String(subscription.nextMessage(LIMIT).getData(), UTF_8));
             }
             return texts;
         }
@@ -66,16 +68,16 @@ class ClusterFaultsTest {
     private Listener listen(int server, String subject) throws Exception {
         Connection client = connect(server);
         Subscription subscription = client.subscribe(subject);
-        client.flush(LONG);
-        assertions.awaitIdle();
+        client.flush(LIMIT);
+        assertions.awaitIdle(LIMIT);
         return new Listener(client, subscription);
     }
 
     private void publish(int server, String text) throws Exception {
         Connection client = connect(server);
         client.publish("news", text.getBytes(UTF_8));
-        client.flush(LONG);
-        assertions.awaitIdle();
+        client.flush(LIMIT);
+        assertions.awaitIdle(LIMIT);
     }
 
     @Test
@@ -186,7 +188,7 @@ class ClusterFaultsTest {
         assertThat(before.isRunning()).isFalse();
         assertThat(faults.server(holder).clientUri()).isEqualTo(before.clientUri());
         assertThat(faults.server(holder).clusterUri()).isEqualTo(before.clusterUri());
-        JetStreamManagement streams = client.jetStreamManagement();
+        JetStreamManagement streams = client.jetStreamManagement(SlowMachine.ONE_ATTEMPT);
         assertThat(SlowMachine.retry(() -> streams.getMessage("KEPT", 1)).getData())
                 .asString()
                 .isEqualTo("before-the-kill");
@@ -244,7 +246,7 @@ class ClusterFaultsTest {
 
             publish(1, "late");
 
-            assertThat(second.subscription().nextMessage(LONG).getData())
+            assertThat(second.subscription().nextMessage(LIMIT).getData())
                     .asString()
                     .isEqualTo("late");
         }

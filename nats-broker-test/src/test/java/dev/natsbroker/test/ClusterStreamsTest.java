@@ -1,5 +1,6 @@
 package dev.natsbroker.test;
 
+import static dev.natsbroker.test.SlowMachine.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -12,10 +13,12 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Streams with replicas in an embedded cluster whose time stands still. */
 @EmbeddedNats(servers = 3, virtualTime = true)
+@Tag("full")
 class ClusterStreamsTest {
     private Connection client;
 
@@ -65,14 +68,14 @@ class ClusterStreamsTest {
         faults.killServer(2);
         faults.killServer(3);
 
-        long end = System.nanoTime() + SlowMachine.LONG.toNanos();
+        long end = System.nanoTime() + LIMIT.toNanos();
         Throwable busy = null;
         while (busy == null && System.nanoTime() - end < 0) { // if the first one leads, it gives up after a moment
             busy = catchThrowable(() -> assertions.awaitIdle(Duration.ofMillis(500)));
         }
         assertThat(busy).hasMessageContaining("stream WAITS");
         faults.releaseAll();
-        assertions.awaitIdle(SlowMachine.LONG);
+        assertions.awaitIdle(LIMIT);
     }
 
     @Test

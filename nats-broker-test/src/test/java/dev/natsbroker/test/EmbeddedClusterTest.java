@@ -1,5 +1,6 @@
 package dev.natsbroker.test;
 
+import static dev.natsbroker.test.SlowMachine.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -18,13 +19,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three servers in the JVM of the test, seen by clients of the official library. */
+/** Three servers in the JVM of the test, seen by clients of the official library. One election is the quick tier's smoke test. */
 @EmbeddedNats(servers = 3)
 @SuppressWarnings("try") // close() of a jnats connection may throw InterruptedException
 class EmbeddedClusterTest {
-    private static final Duration LONG = SlowMachine.LONG;
 
     /** What a client tells of its connection. */
     private final BlockingQueue<Connection> resubscribed = new LinkedBlockingQueue<>();
@@ -49,7 +50,7 @@ class EmbeddedClusterTest {
     @Test
     void shouldTellClientsOfAllServers(NatsBroker broker) throws Exception {
         try (Connection client = connect(broker, "one")) {
-            client.flush(LONG);
+            client.flush(LIMIT);
 
             assertThat(server(client)).isEqualTo("nats-1");
             assertThat(client.getServerInfo().getConnectURLs()).hasSize(3).contains("127.0.0.1:" + broker.port());
@@ -57,13 +58,14 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("full")
     void shouldLetAClientGoOnAtAnotherServer(NatsBroker broker, NatsFaults faults, NatsAssertions assertions)
             throws Exception {
         try (Connection stays = connect(broker, "stays");
                 Connection moves = connect(broker, "moves")) {
             // given a client that was moved off the first server
             Subscription orders = moves.subscribe("orders.*");
-            moves.flush(LONG);
+            moves.flush(LIMIT);
             try (NatsFault first = faults.stopServerOf("moves")) {
                 assertThat(first).hasToString("server 1 is stopped");
                 assertThat(broker.isRunning()).isFalse();
@@ -71,13 +73,13 @@ class EmbeddedClusterTest {
                 assertThat(server(moves)).isIn("nats-2", "nats-3");
 
                 // when
-                moves.flush(LONG); // the client tells of its subscriptions before the server has them
-                assertions.awaitIdle(); // so that each server knows who listens
+                moves.flush(LIMIT); // the client tells of its subscriptions before the server has them
+                assertions.awaitIdle(LIMIT); // so that each server knows who listens
                 stays.publish("orders.new", "one".getBytes(StandardCharsets.UTF_8));
 
                 // then
-                assertThat(orders.nextMessage(LONG).getData()).asString().isEqualTo("one");
-                assertions.published("orders.>").awaitCount(1).payloads().containsExactly("one");
+                assertThat(orders.nextMessage(LIMIT).getData()).asString().isEqualTo("one");
+                assertions.published("orders.>").awaitCount(1, LIMIT).payloads().containsExactly("one");
             }
         }
     }
@@ -85,7 +87,7 @@ class EmbeddedClusterTest {
     private void awaitResubscribed(Connection... clients) throws InterruptedException {
         List<Connection> found = new ArrayList<>();
         while (!found.containsAll(List.of(clients))) {
-            Connection next = resubscribed.poll(LONG.toSeconds(), TimeUnit.SECONDS);
+            Connection next = resubscribed.poll(LIMIT.toSeconds(), TimeUnit.SECONDS);
             assertThat(next).as("a client has reconnected").isNotNull();
             found.add(next);
         }
@@ -107,6 +109,7 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("full")
     void shouldReachTheStreamsFromEachServer(NatsBroker broker, NatsFaults faults) throws Exception {
         try (Connection client = connect(broker, "one")) {
             try (NatsFault first = faults.stopServer(1)) {
@@ -121,6 +124,7 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("full")
     void shouldBreakThingsOnAllServers(NatsBroker broker, NatsFaults faults) throws Exception {
         try (Connection first = connect(broker, "one")) {
             NatsFault away = faults.stopServer(1);
@@ -135,6 +139,7 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("full")
     void shouldNameWhatCannotBeStopped(NatsFaults faults) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> faults.stopServer(4))
@@ -168,6 +173,7 @@ class EmbeddedClusterTest {
             config = "server_name: shop, cluster { name: east }, authorization { user: ann, password: secret }")
     class WithAConfiguration {
         @Test
+        @Tag("full")
         void shouldTakeItOnEachServer(NatsBroker broker, NatsFaults faults, NatsTestClock clock) throws Exception {
             Options.Builder options = SlowMachine.options(broker).userInfo("ann", "secret");
             clock.advance(Duration.ofDays(1));

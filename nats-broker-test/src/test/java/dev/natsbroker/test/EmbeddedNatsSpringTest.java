@@ -1,5 +1,6 @@
 package dev.natsbroker.test;
 
+import static dev.natsbroker.test.SlowMachine.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.autoconfigure.broker.NatsBrokerAutoConfiguration;
@@ -31,7 +32,6 @@ import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 @EmbeddedNats
 @SuppressWarnings("try") // close() of a jnats connection may throw InterruptedException
 class EmbeddedNatsSpringTest {
-    private static final Duration LONG = SlowMachine.LONG;
 
     /** Connects as an application does, and flushes when its context ends. */
     record Shop(Connection nats) implements AutoCloseable {
@@ -40,7 +40,7 @@ class EmbeddedNatsSpringTest {
         @Override
         public void close() throws Exception {
             try {
-                nats.flush(LONG);
+                nats.flush(LIMIT);
             } catch (Exception e) {
                 failure = e;
             }
@@ -60,7 +60,7 @@ class EmbeddedNatsSpringTest {
         Options.Builder options = Options.builder()
                 .server(details.getServers().get(0))
                 .maxReconnects(0)
-                .connectionTimeout(LONG);
+                .connectionTimeout(LIMIT);
         if (details.getUsername() != null) {
             options.userInfo(details.getUsername(), details.getPassword());
         }
@@ -76,7 +76,7 @@ class EmbeddedNatsSpringTest {
         shop.nats().publish("spring.orders", "one".getBytes(StandardCharsets.UTF_8));
 
         // then
-        assertions.published("spring.>").awaitCount(1).payloads().containsExactly("one");
+        assertions.published("spring.>").awaitCount(1, LIMIT).payloads().containsExactly("one");
         assertThat(shop.nats().getServerInfo().getPort()).isEqualTo(broker.port());
     }
 
@@ -166,7 +166,7 @@ class EmbeddedNatsSpringTest {
         assertThat(Objects.requireNonNull(broker.view().jetStream()).engine().account(account))
                 .isNull();
         assertThat(broker.options().accounts()).isNotEmpty().doesNotContainKey(account);
-        shop.nats().flush(LONG);
+        shop.nats().flush(LIMIT);
     }
 
     private static void addStream(Shop shop) throws Exception {
@@ -185,7 +185,7 @@ class EmbeddedNatsSpringTest {
 
         context.getApplicationContext().getBean(NatsTestClock.class).advance(Duration.ofHours(1));
 
-        itsShop.nats().flush(LONG);
+        itsShop.nats().flush(LIMIT);
         assertThat(account.broker().port()).isNotEqualTo(broker.port());
         context.markApplicationContextDirty(HierarchyMode.EXHAUSTIVE);
         assertThat(account.broker().isRunning()).isFalse();
@@ -195,7 +195,7 @@ class EmbeddedNatsSpringTest {
     void shouldLogInAsTheFirstUserOfAConfiguration() throws Exception {
         TestContext context = contextOf(WithAConfiguration.class);
 
-        shopOf(context).nats().flush(LONG);
+        shopOf(context).nats().flush(LIMIT);
 
         NatsConnectionDetails details = context.getApplicationContext().getBean(NatsConnectionDetails.class);
         assertThat(details.getUsername()).isEqualTo("ann");

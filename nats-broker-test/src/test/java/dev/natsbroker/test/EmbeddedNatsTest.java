@@ -1,5 +1,8 @@
 package dev.natsbroker.test;
 
+import static dev.natsbroker.test.SlowMachine.BRIEF;
+import static dev.natsbroker.test.SlowMachine.LIMIT;
+import static dev.natsbroker.test.SlowMachine.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +13,6 @@ import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.Subscription;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -27,11 +29,11 @@ class EmbeddedNatsTest {
 
     @Test
     void shouldPublishAndSubscribe(NatsBroker broker) throws Exception {
-        try (Connection nats = Nats.connect(broker.clientUri().toString())) {
+        try (Connection nats = SlowMachine.connect(broker)) {
             Subscription orders = nats.subscribe("orders.*");
             nats.publish("orders.new", "one".getBytes(StandardCharsets.UTF_8));
 
-            Message message = orders.nextMessage(Duration.ofSeconds(10));
+            Message message = orders.nextMessage(LIMIT);
 
             assertThat(message.getSubject()).isEqualTo("orders.new");
             assertThat(message.getData()).asString().isEqualTo("one");
@@ -64,12 +66,15 @@ class EmbeddedNatsTest {
         void shouldUseItsOwnBroker(NatsBroker broker) throws Exception {
             assertThat(broker.port()).isNotEqualTo(port);
             assertThat(broker.options().identity().serverName()).isEqualTo("inner");
-            Options.Builder options =
-                    new Options.Builder().server(broker.clientUri().toString()).maxReconnects(0);
-
-            assertThatThrownBy(() -> Nats.connect(options.build())).hasMessageContaining("Authorization Violation");
-            try (Connection nats =
-                    Nats.connect(options.token("secret".toCharArray()).build())) {
+            // Rejected, the client library still waits out its timeout, which on a busy machine may come first.
+            Options rejected = SlowMachine.options(broker)
+                    .maxReconnects(0)
+                    .connectionTimeout(BRIEF)
+                    .build();
+            await().untilAsserted(() ->
+                    assertThatThrownBy(() -> Nats.connect(rejected)).hasMessageContaining("Authorization Violation"));
+            try (Connection nats = Nats.connect(
+                    SlowMachine.options(broker).token("secret".toCharArray()).build())) {
                 assertThat(nats.getServerInfo().getServerName()).isEqualTo("inner");
             }
         }

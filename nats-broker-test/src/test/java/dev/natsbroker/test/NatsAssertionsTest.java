@@ -1,5 +1,7 @@
 package dev.natsbroker.test;
 
+import static dev.natsbroker.test.SlowMachine.BRIEF;
+import static dev.natsbroker.test.SlowMachine.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,8 +24,6 @@ import org.junit.jupiter.api.Test;
 
 @EmbeddedNats
 class NatsAssertionsTest {
-    private static final Duration LONG = SlowMachine.LONG;
-    private static final Duration SHORT = Duration.ofMillis(50);
 
     private Connection nats;
 
@@ -53,8 +53,14 @@ class NatsAssertionsTest {
         publish("stock", "three");
 
         // then
-        assertions.published("orders.>").awaitCount(2).payloads().containsExactly("one", "two");
-        assertions.published(">").awaitCount(3).subjects().containsExactly("orders.new", "orders.paid", "stock");
+        assertions.published("orders.>").awaitCount(2, LIMIT).payloads().containsExactly("one", "two");
+        assertions
+                .published(">")
+                .awaitCount(3, LIMIT)
+                .awaitCount(3)
+                .awaitAtLeast(3)
+                .subjects()
+                .containsExactly("orders.new", "orders.paid", "stock");
         assertions.published("orders.*").headers("Trace").containsExactly(null, "a");
         PublishedMessage paid = assertions.published("orders.paid").messages().get(0);
         assertThat(paid.headers().get("Trace")).containsExactly("a", "b");
@@ -66,13 +72,13 @@ class NatsAssertionsTest {
     @Test
     void shouldSayWhatWasPublishedInstead(NatsAssertions assertions) throws Exception {
         publish("orders.new", "one");
-        nats.flush(LONG);
+        nats.flush(LIMIT);
 
         assertThatThrownBy(() -> assertions.published("orders.>").hasCount(2))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("Expected 2 messages published to orders.>, but there are 1")
                 .hasMessageContaining("orders.new \"one\"");
-        assertThatThrownBy(() -> assertions.published("nothing").awaitAtLeast(1, SHORT))
+        assertThatThrownBy(() -> assertions.published("nothing").awaitAtLeast(1, BRIEF))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("at least 1")
                 .hasMessageContaining("1 messages were published in all");
@@ -83,7 +89,8 @@ class NatsAssertionsTest {
 
     @Test
     void shouldNotCountAsAListener() {
-        assertThatThrownBy(() -> nats.request("nobody.there", new byte[0]).get(LONG.toSeconds(), TimeUnit.SECONDS))
+        assertThatThrownBy(() -> nats.requestWithTimeout("nobody.there", new byte[0], Duration.ofHours(1))
+                        .get(LIMIT.toSeconds(), TimeUnit.SECONDS))
                 .isInstanceOfAny(CancellationException.class, ExecutionException.class);
     }
 
@@ -93,7 +100,7 @@ class NatsAssertionsTest {
             publish("many", String.valueOf(i));
         }
         publish("last", "");
-        assertions.published("last").awaitCount(1);
+        assertions.published("last").awaitCount(1, LIMIT);
 
         assertions.published("many").hasCount(PublishedLog.MESSAGES_MAX - 1);
         assertThatThrownBy(() -> assertions.published("many").isEmpty())
@@ -117,12 +124,12 @@ class NatsAssertionsTest {
 
         // when, then
         SlowMachine.jetStream(nats).publish("idle.one", new byte[0]);
-        assertThatThrownBy(() -> assertions.awaitIdle(SHORT))
+        assertThatThrownBy(() -> assertions.awaitIdle(BRIEF))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("consumer worker of stream ORDERS: 1 messages not delivered, 0 delivered")
                 .hasMessageContaining("no client asks for messages");
-        worker.fetch(1, LONG).get(0).ack();
-        assertions.awaitIdle();
+        worker.fetch(1, LIMIT).get(0).ack();
+        assertions.awaitIdle(LIMIT);
         assertions.published("$JS.>").isEmpty();
     }
 
@@ -143,7 +150,7 @@ class NatsAssertionsTest {
         nats.publish("dead.orders", headers, "one".getBytes(StandardCharsets.UTF_8));
 
         // then
-        DeadLettersAssert dead = assertions.deadLettered("dead.>").awaitCount(1);
+        DeadLettersAssert dead = assertions.deadLettered("dead.>").awaitCount(1, LIMIT);
         dead.causes().containsExactly(IllegalStateException.class.getName());
         dead.causeMessages().containsExactly("out of stock");
         dead.originalSubjects().containsExactly("orders.new");

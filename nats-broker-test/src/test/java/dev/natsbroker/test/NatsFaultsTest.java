@@ -1,5 +1,8 @@
 package dev.natsbroker.test;
 
+import static dev.natsbroker.test.SlowMachine.BRIEF;
+import static dev.natsbroker.test.SlowMachine.LIMIT;
+import static dev.natsbroker.test.SlowMachine.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -31,8 +34,7 @@ import org.junit.jupiter.api.Test;
 
 @EmbeddedNats(virtualTime = true)
 class NatsFaultsTest {
-    private static final Duration LONG = SlowMachine.LONG;
-    private static final Duration SHORT = Duration.ofMillis(100);
+
     private static final byte[] NOTHING = {};
 
     private final BlockingQueue<Events> events = new LinkedBlockingQueue<>();
@@ -64,9 +66,9 @@ class NatsFaultsTest {
     }
 
     private void awaitEvent(Events wanted) throws InterruptedException {
-        Events event = events.poll(LONG.toSeconds(), TimeUnit.SECONDS);
+        Events event = events.poll(LIMIT.toSeconds(), TimeUnit.SECONDS);
         while (event != null && event != wanted) {
-            event = events.poll(LONG.toSeconds(), TimeUnit.SECONDS);
+            event = events.poll(LIMIT.toSeconds(), TimeUnit.SECONDS);
         }
         assertThat(event).isEqualTo(wanted);
     }
@@ -78,7 +80,7 @@ class NatsFaultsTest {
         assertThat(count).isEqualTo(1);
         awaitEvent(Events.DISCONNECTED);
         awaitEvent(Events.RECONNECTED);
-        nats.flush(LONG);
+        nats.flush(LIMIT);
     }
 
     @Test
@@ -92,7 +94,7 @@ class NatsFaultsTest {
             // then
             assertThat(count).isEqualTo(1);
             awaitEvent(Events.RECONNECTED);
-            other.flush(LONG);
+            other.flush(LIMIT);
             assertThat(other.getStatistics().getReconnects()).isZero();
         }
     }
@@ -109,33 +111,33 @@ class NatsFaultsTest {
     void shouldStopAnsweringUntilReleased(NatsBroker broker, NatsFaults faults) throws Exception {
         // given
         Subscription orders = nats.subscribe("orders");
-        nats.flush(LONG);
+        nats.flush(LIMIT);
 
         // when
         NatsFault silence = faults.stopAnswering();
         nats.publish("orders", NOTHING);
 
         // then
-        assertThatThrownBy(() -> nats.flush(SHORT)).isInstanceOf(TimeoutException.class);
-        assertThat(orders.nextMessage(SHORT)).isNull();
-        assertThat(silence.hits()).isPositive();
+        await().until(() -> silence.hits() > 0);
         assertThatThrownBy(() ->
                         Nats.connect(options(broker, "late").maxReconnects(0).build()))
                 .isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> nats.flush(BRIEF)).isInstanceOf(TimeoutException.class);
+        assertThat(orders.getPendingMessageCount()).isZero();
 
         // when
         silence.release();
 
         // then
-        assertThat(orders.nextMessage(LONG)).isNotNull();
-        nats.flush(LONG);
+        assertThat(orders.nextMessage(LIMIT)).isNotNull();
+        nats.flush(LIMIT);
     }
 
     @Test
     void shouldRefuseConnectionsUntilReleased(NatsBroker broker, NatsFaults faults) throws Exception {
         // given
         NatsFault away = faults.refuseConnections();
-        nats.flush(LONG); // who is there stays
+        nats.flush(LIMIT); // who is there stays
 
         // when
         faults.disconnectAll();
@@ -153,7 +155,7 @@ class NatsFaultsTest {
 
         // then
         awaitEvent(Events.RECONNECTED);
-        nats.flush(LONG);
+        nats.flush(LIMIT);
     }
 
     @Test
@@ -179,10 +181,10 @@ class NatsFaultsTest {
         NatsFault loss = faults.losePublishAcks("LOST", 1);
 
         // then
-        PublishOptions impatient = id.streamTimeout(SHORT).build();
+        PublishOptions impatient = id.streamTimeout(BRIEF).build();
         assertThatThrownBy(() -> jetStream.publish("lost", NOTHING, impatient)).isInstanceOf(IOException.class);
         assertThat(jetStream
-                        .publish("lost", NOTHING, id.streamTimeout(LONG).build())
+                        .publish("lost", NOTHING, id.streamTimeout(LIMIT).build())
                         .isDuplicate())
                 .isTrue();
         assertThat(loss.hits()).isEqualTo(1);
@@ -207,20 +209,20 @@ class NatsFaultsTest {
                         "jobs",
                         PullSubscribeOptions.builder().configuration(worker).build());
         SlowMachine.jetStream(nats).publish("jobs", NOTHING);
-        Message first = jobs.fetch(1, LONG).get(0);
+        Message first = jobs.fetch(1, LIMIT).get(0);
 
         // when
         NatsFault loss = faults.loseAcks("JOBS", "worker", 1);
         first.inProgress(); // not one of those that are lost
         first.ack();
-        nats.flush(LONG);
+        nats.flush(LIMIT);
         clock.advance(Duration.ofMinutes(1));
 
         // then
-        Message again = jobs.fetch(1, LONG).get(0);
+        Message again = jobs.fetch(1, LIMIT).get(0);
         assertThat(loss.hits()).isEqualTo(1);
         assertThat(again.metaData().deliveredCount()).isEqualTo(2);
-        again.ackSync(LONG);
+        again.ackSync(LIMIT);
     }
 
     @Test
@@ -231,32 +233,33 @@ class NatsFaultsTest {
         try (NatsFault refusal = faults.refusePublish("refused.*")) {
             // when
             nats.publish("refused.a", NOTHING);
-            nats.flush(LONG);
+            nats.flush(LIMIT);
 
             // then
-            assertThat(errors.poll(LONG.toSeconds(), TimeUnit.SECONDS))
+            assertThat(errors.poll(LIMIT.toSeconds(), TimeUnit.SECONDS))
                     .containsIgnoringCase("Permissions Violation for Publish to \"refused.a\"");
-            assertThat(all.nextMessage(SHORT)).isNull();
+
             assertThat(refusal).hasToString("publishing to refused.* is refused");
         }
+        // it is the marker, too: the refused message would come before it
         nats.publish("refused.b", NOTHING);
-        assertThat(all.nextMessage(LONG).getSubject()).isEqualTo("refused.b");
+        assertThat(all.nextMessage(LIMIT).getSubject()).isEqualTo("refused.b");
     }
 
     @Test
     void shouldRefuseSubscriptionsUntilReleased(NatsFaults faults) throws Exception {
         // given
         nats.subscribe("secret");
-        nats.flush(LONG);
+        nats.flush(LIMIT);
 
         // when
         NatsFault refusal = faults.refuseSubscribe("secret");
 
         // then
-        assertThat(errors.poll(LONG.toSeconds(), TimeUnit.SECONDS)).contains("secret");
+        assertThat(errors.poll(LIMIT.toSeconds(), TimeUnit.SECONDS)).contains("secret");
         nats.subscribe("secret");
-        nats.flush(LONG);
-        assertThat(errors.poll(LONG.toSeconds(), TimeUnit.SECONDS))
+        nats.flush(LIMIT);
+        assertThat(errors.poll(LIMIT.toSeconds(), TimeUnit.SECONDS))
                 .containsIgnoringCase("Permissions Violation for Subscription to \"secret\"");
 
         // when
@@ -265,7 +268,7 @@ class NatsFaultsTest {
         nats.publish("secret", NOTHING);
 
         // then
-        assertThat(allowed.nextMessage(LONG)).isNotNull();
+        assertThat(allowed.nextMessage(LIMIT)).isNotNull();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.natsbroker.test;
 
+import static dev.natsbroker.test.SlowMachine.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.client.Connection;
@@ -41,11 +42,11 @@ class SharedBrokerTest {
 
             // then
             for (Future<Integer> port : ports) {
-                assertThat(port.get(60, TimeUnit.SECONDS))
+                assertThat(port.get(LIMIT.toSeconds(), TimeUnit.SECONDS))
                         .isEqualTo(staying.broker().port());
             }
             assertThat(names).hasSize(CONTEXTS);
-            watching.flush(SlowMachine.LONG);
+            watching.flush(LIMIT);
             assertThat(watching.getStatistics().getReconnects()).isZero();
             assertThat(staying.broker().options().accounts().keySet()).doesNotContainAnyElementsOf(names);
             staying.assertions().published(">").isEmpty();
@@ -79,7 +80,7 @@ class SharedBrokerTest {
 
         try (TestAccount second = TestAccount.open(SETTINGS, null);
                 Connection nats = connect(second)) {
-            nats.flush(SlowMachine.LONG);
+            nats.flush(LIMIT);
             assertThat(second.broker()).isNotSameAs(first.broker());
             first.close();
             assertThat(second.broker().isRunning()).isTrue();

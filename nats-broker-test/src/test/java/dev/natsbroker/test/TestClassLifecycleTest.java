@@ -1,5 +1,6 @@
 package dev.natsbroker.test;
 
+import static dev.natsbroker.test.SlowMachine.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
@@ -51,7 +52,7 @@ class TestClassLifecycleTest {
     private static void meet(NatsBroker broker, TestInfo test) throws Exception {
         BROKERS.put(test.getTestClass().orElseThrow().getSimpleName(), broker);
         assertThat(brokerThreads()).isNotEmpty();
-        MEETING.await(30, TimeUnit.SECONDS);
+        MEETING.await(LIMIT.toSeconds(), TimeUnit.SECONDS);
         assertThat(broker.isRunning()).isTrue();
     }
 

@@ -1,5 +1,6 @@
 package dev.natsbroker.test;
 
+import static dev.natsbroker.test.SlowMachine.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -24,7 +25,6 @@ import org.junit.jupiter.api.Test;
 
 @EmbeddedNats(virtualTime = true)
 class VirtualTimeTest {
-    private static final Duration FETCH = SlowMachine.LONG;
 
     private Connection nats;
     private JetStream jetStream;
@@ -65,7 +65,7 @@ class VirtualTimeTest {
     }
 
     private static Message fetchOne(JetStreamSubscription subscription) {
-        List<Message> fetched = subscription.fetch(1, FETCH);
+        List<Message> fetched = subscription.fetch(1, LIMIT);
         assertThat(fetched).hasSize(1);
         return fetched.get(0);
     }
@@ -84,7 +84,7 @@ class VirtualTimeTest {
         // then
         Message again = fetchOne(worker);
         assertThat(again.metaData().deliveredCount()).isEqualTo(2);
-        again.ackSync(FETCH);
+        again.ackSync(LIMIT);
     }
 
     @Test
@@ -95,11 +95,11 @@ class VirtualTimeTest {
         publish("one");
         fetchOne(worker);
         worker.pullExpiresIn(1, Duration.ofMinutes(10));
-        nats.flush(FETCH);
+        nats.flush(LIMIT);
 
         // when
         clock.advance(Duration.ofMinutes(5));
-        nats.flush(FETCH); // answered after the message, which was on its way before
+        nats.flush(LIMIT); // answered after the message, which was on its way before
 
         // then
         assertThat(worker.getPendingMessageCount()).isEqualTo(1);
@@ -112,11 +112,12 @@ class VirtualTimeTest {
         JetStreamSubscription worker = worker(Duration.ofDays(1));
         publish("one");
         fetchOne(worker).nakWithDelay(Duration.ofMinutes(10));
-        nats.flush(FETCH);
+        nats.flush(LIMIT);
 
         // when, then
         clock.advance(Duration.ofMinutes(9));
-        assertThat(worker.fetch(1, Duration.ofMillis(50))).isEmpty();
+        publish("marker"); // what is due again would come before it
+        assertThat(fetchOne(worker).getData()).asString().isEqualTo("marker");
         clock.advance(Duration.ofMinutes(1));
         assertThat(fetchOne(worker).metaData().deliveredCount()).isEqualTo(2);
     }
@@ -146,7 +147,10 @@ class VirtualTimeTest {
     void shouldRemoveMessagesWhoseTimeToLiveIsOver(NatsTestClock clock) throws Exception {
         // given
         management.addStream(orders().allowMessageTtl().build());
-        PublishOptions anHour = PublishOptions.builder().messageTtlCustom("1h").build();
+        PublishOptions anHour = PublishOptions.builder()
+                .streamTimeout(LIMIT)
+                .messageTtlCustom("1h")
+                .build();
         jetStream.publish("orders.new", new byte[0], anHour);
 
         // when
@@ -161,7 +165,8 @@ class VirtualTimeTest {
     void shouldForgetMessageIdsBehindTheDuplicateWindow(NatsTestClock clock) throws Exception {
         // given
         management.addStream(orders().duplicateWindow(Duration.ofMinutes(2)).build());
-        PublishOptions id = PublishOptions.builder().messageId("42").build();
+        PublishOptions id =
+                PublishOptions.builder().streamTimeout(LIMIT).messageId("42").build();
         jetStream.publish("orders.new", new byte[0], id);
 
         // when, then
@@ -184,7 +189,7 @@ class VirtualTimeTest {
         }
 
         // then
-        nats.flush(FETCH);
+        nats.flush(LIMIT);
         assertThat(nats.getStatistics().getReconnects()).isZero();
         assertThat(Duration.between(before, clock.now())).isEqualTo(Duration.ofDays(20));
     }

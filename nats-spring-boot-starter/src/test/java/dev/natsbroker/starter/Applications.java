@@ -25,11 +25,15 @@ final class Applications {
     }
 
     private static List<String> all(TestServer server) {
-        return List.of(
+        List<String> all = new ArrayList<>(Wait.PROPERTIES);
+        all.addAll(List.of(
                 "nats.servers=" + server.url(),
                 "nats.reconnect.delay=20ms",
                 "nats.reconnect.jitter=0ms",
+                // Longer than a test, so that it cannot make up for a message that a listener has failed to give back.
+                "nats.jetstream.listener.ack-wait=1h",
                 "spring.main.banner-mode=off",
-                "spring.main.web-application-type=none");
+                "spring.main.web-application-type=none"));
+        return all;
     }
 }

@@ -1,5 +1,6 @@
 package dev.natsbroker.starter;
 
+import static dev.natsbroker.starter.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.annotation.Subscribe;
@@ -10,7 +11,6 @@ import dev.natsbroker.spring.reactive.ReactiveKeyValueBucket;
 import dev.natsbroker.spring.reactive.ReactiveKeyValueOperations;
 import dev.natsbroker.spring.reactive.ReactiveNatsOperations;
 import io.nats.client.api.PublishAck;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +32,6 @@ import reactor.core.publisher.Flux;
             "nats.jetstream.key-value-buckets.continuations.history=1"
         })
 class ContinuationsTest {
-    private static final Duration LONG = Duration.ofSeconds(10);
     private static final int MANY = 40;
 
     @Autowired
@@ -80,7 +79,7 @@ class ContinuationsTest {
                 .thenApply(reply -> nats.request("continuations.echo", reply, String.class))
                 .thenApply(reply ->
                         jetStream.publish("continuations.stored", reply).getStream())
-                .get(10, TimeUnit.SECONDS);
+                .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         assertThat(text).isEqualTo("CONTINUATIONS");
     }
 
@@ -89,7 +88,7 @@ class ContinuationsTest {
         PublishAck ack = jetStream
                 .publishAsync("continuations.stored", "a")
                 .whenComplete((stored, failure) -> nats.request("continuations.echo", "b", String.class))
-                .get(10, TimeUnit.SECONDS);
+                .get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         assertThat(ack.getStream()).isEqualTo("CONTINUATIONS");
     }
 
@@ -97,7 +96,7 @@ class ContinuationsTest {
     void shouldBlockInReactiveCode() {
         String reply = reactive.request("continuations.echo", "a", String.class)
                 .map(first -> nats.request("continuations.echo", first + "b", String.class))
-                .block(LONG);
+                .block(LIMIT);
         assertThat(reply).isEqualTo("ab");
     }
 
@@ -118,16 +117,16 @@ class ContinuationsTest {
         }
         // What is added to a future that is complete runs on this thread, so the replies wait until now.
         mayReply.countDown();
-        assertThat(blocked.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(blocked.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
 
         // when
         String reply =
-                nats.requestAsync("continuations.echo", "b", String.class).get(10, TimeUnit.SECONDS);
+                nats.requestAsync("continuations.echo", "b", String.class).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
 
         // then
         assertThat(reply).isEqualTo("b");
         release.countDown();
-        CompletableFuture.allOf(blocking.toArray(CompletableFuture[]::new)).get(10, TimeUnit.SECONDS);
+        CompletableFuture.allOf(blocking.toArray(CompletableFuture[]::new)).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test
@@ -141,7 +140,7 @@ class ContinuationsTest {
         CompletableFuture<List<Integer>> all = seen.collectList().toFuture();
         // The watch may begin late and then see the last value first.
         for (int i = 0; !all.isDone(); i++) {
-            bucket.put("key", Integer.toString(i)).block(LONG);
+            bucket.put("key", Integer.toString(i)).block(LIMIT);
         }
         assertThat(all.join()).hasSize(MANY).isSorted();
     }

@@ -1,27 +1,28 @@
 package dev.natsbroker.starter;
 
+import static dev.natsbroker.starter.Wait.LIMIT;
+
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.springframework.util.FileSystemUtils;
 
 /** Our broker in this JVM, with JetStream in a temporary folder. */
 final class EmbeddedServer extends TestServer {
-    private static final Duration LONG = Duration.ofSeconds(20);
 
     private final Path store = Files.createTempDirectory("starter-suite");
-    private NatsBroker broker = start(0);
+    private final ReservedPort port = new ReservedPort();
+    private NatsBroker broker = launch();
 
     EmbeddedServer() throws IOException {}
 
-    private NatsBroker start(int port) {
+    private NatsBroker launch() {
         return NatsBroker.start(BrokerOptions.builder()
                 .host("127.0.0.1")
-                .port(port)
+                .port(port.number())
                 .jetStream(jetStream -> jetStream.enabled(true).storeDirectory(store))
                 .build());
     }
@@ -35,8 +36,8 @@ final class EmbeddedServer extends TestServer {
     void stop() {
         broker.stop();
         try {
-            if (!broker.awaitStopped(LONG)) {
-                throw new IllegalStateException("The broker has not stopped within " + LONG);
+            if (!broker.awaitStopped(LIMIT)) {
+                throw new IllegalStateException("The broker has not stopped within " + LIMIT);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -46,12 +47,13 @@ final class EmbeddedServer extends TestServer {
 
     @Override
     void start() {
-        broker = start(broker.port());
+        broker = launch();
     }
 
     @Override
     public void close() {
         stop();
+        port.close();
         try {
             FileSystemUtils.deleteRecursively(store);
         } catch (IOException e) {

@@ -1,8 +1,9 @@
 package dev.natsbroker.starter;
 
+import static dev.natsbroker.starter.Wait.LIMIT;
+import static dev.natsbroker.starter.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.spring.annotation.JetStreamListener;
 import dev.natsbroker.spring.annotation.KeyValueListener;
@@ -14,7 +15,6 @@ import dev.natsbroker.spring.kv.KeyValueOperations;
 import dev.natsbroker.spring.listener.jetstream.StartupFailurePolicy;
 import dev.natsbroker.spring.topology.Provision;
 import io.nats.client.api.ConsumerInfo;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,6 @@ import org.springframework.messaging.handler.annotation.Header;
 
 /** What becomes of messages when something goes away in their midst. */
 class FailuresTest {
-    private static final Duration LONG = Duration.ofSeconds(30);
 
     private static Set<String> texts(int first, int last) {
         return IntStream.rangeClosed(first, last).mapToObj(Integer::toString).collect(Collectors.toSet());
@@ -50,7 +49,7 @@ class FailuresTest {
 
     private static void awaitDone(ConfigurableApplicationContext application, String stream, String consumer) {
         JetStreamOperations jetStream = application.getBean(JetStreamOperations.class);
-        await().atMost(LONG).ignoreExceptions().untilAsserted(() -> {
+        await().ignoreExceptions().untilAsserted(() -> {
             ConsumerInfo info = jetStream.execute(
                     connection -> connection.jetStreamManagement().getConsumerInfo(stream, consumer));
             assertThat(info.getNumPending()).isZero();
@@ -110,7 +109,7 @@ class FailuresTest {
                     .bucket("crossing", String.class)
                     .put("a", "1");
             publish(application, "crossing.in", texts(1, 200));
-            assertThat(crossing.handling.await(LONG.toSeconds(), TimeUnit.SECONDS))
+            assertThat(crossing.handling.await(LIMIT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
 
             // when
@@ -119,9 +118,8 @@ class FailuresTest {
             server.start();
 
             // then
-            await().atMost(LONG)
-                    .untilAsserted(() -> assertThat(crossing.handled).containsOnlyKeys(texts(1, 200)));
-            await().atMost(LONG).ignoreExceptions().until(() -> {
+            await().untilAsserted(() -> assertThat(crossing.handled).containsOnlyKeys(texts(1, 200)));
+            await().ignoreExceptions().until(() -> {
                 application
                         .getBean(KeyValueOperations.class)
                         .bucket("crossing", String.class)
@@ -129,13 +127,11 @@ class FailuresTest {
                 return true;
             });
             publish(application, "crossing.in", texts(201, 210));
-            await().atMost(LONG)
-                    .untilAsserted(() -> assertThat(crossing.handled).containsOnlyKeys(texts(1, 210)));
+            await().untilAsserted(() -> assertThat(crossing.handled).containsOnlyKeys(texts(1, 210)));
             awaitDone(application, "CROSSING", "c");
             assertThat(crossing.handled.values())
                     .allSatisfy(times -> assertThat(times.get()).isLessThan(4));
-            await().atMost(LONG)
-                    .untilAsserted(() -> assertThat(crossing.settings).contains("a=1", "b=2"));
+            await().untilAsserted(() -> assertThat(crossing.settings).contains("a=1", "b=2"));
             assertThat(application.getBean(NatsOperations.class).request("crossing.echo", "hello", String.class))
                     .isEqualTo("hello");
         }
@@ -179,7 +175,7 @@ class FailuresTest {
         jetStream.publish("shutdown", "stubborn");
         jetStream.publish("shutdown", "quick");
         publish(first, "shutdown", texts(1, 50));
-        assertThat(shutdown.handling.await(LONG.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(shutdown.handling.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
 
         // when
         shutdown.stopping.countDown();
@@ -196,8 +192,7 @@ class FailuresTest {
                 "nats.listener.shutdown-timeout=200ms");
         try (second) {
             second.getBean(Shutdown.class).stopping.countDown();
-            await().atMost(LONG)
-                    .untilAsserted(() -> assertThat(Shutdown.HANDLED.keySet()).containsAll(texts(1, 50)));
+            await().untilAsserted(() -> assertThat(Shutdown.HANDLED.keySet()).containsAll(texts(1, 50)));
             awaitDone(second, "SHUTDOWN", "c");
             assertThat(before)
                     .allSatisfy(text -> assertThat(Shutdown.HANDLED.get(text)).hasValue(1));
@@ -256,8 +251,8 @@ class FailuresTest {
             publish(application, "hot.in", texts(1, 500));
 
             // then
-            await().atMost(LONG).untilAsserted(() -> assertThat(hot.others).hasSize(500));
-            await().atMost(LONG).untilAsserted(() -> assertThat(hot.homeless).hasValue(1));
+            await().untilAsserted(() -> assertThat(hot.others).hasSize(500));
+            await().untilAsserted(() -> assertThat(hot.homeless).hasValue(1));
             assertThat(hot.patient).hasValue(1);
             ConsumerInfo homeless = jetStream.execute(
                     connection -> connection.jetStreamManagement().getConsumerInfo("HOT", "homeless"));
@@ -318,13 +313,12 @@ class FailuresTest {
                 server.start();
 
                 // then
-                await().atMost(LONG).ignoreExceptions().until(() -> {
+                await().ignoreExceptions().until(() -> {
                     publish(application, "early", Set.of("1"));
                     return true;
                 });
-                await().atMost(LONG)
-                        .untilAsserted(() -> assertThat(application.getBean(Early.class).seen)
-                                .contains("1"));
+                await().untilAsserted(() ->
+                        assertThat(application.getBean(Early.class).seen).contains("1"));
             }
         }
     }

@@ -1,7 +1,8 @@
 package dev.natsbroker.starter;
 
+import static dev.natsbroker.starter.Wait.LIMIT;
+import static dev.natsbroker.starter.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.spring.annotation.JetStreamListener;
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
@@ -50,11 +51,11 @@ import org.springframework.test.context.TestPropertySource;
         properties = {
             "nats.jetstream.streams.JS.subjects=js.>",
             "nats.jetstream.streams.JS.consumers.prepared.filter-subjects=js.prepared",
+            "nats.jetstream.streams.JS.consumers.prepared.ack-wait=1h",
             "nats.jetstream.streams.DEAD.subjects=dead.>",
             "nats.jetstream.streams.DEAD.consumers.undertaker.filter-subjects=dead.>"
         })
 class JetStreamListenerTest {
-    private static final Duration LONG = Duration.ofSeconds(20);
     private static final int MANY = 100;
 
     @Autowired
@@ -241,12 +242,12 @@ class JetStreamListenerTest {
     }
 
     private void awaitSeen(List<String> expected) {
-        await().atMost(LONG).untilAsserted(() -> assertThat(shop.seen).containsExactlyInAnyOrderElementsOf(expected));
+        await().untilAsserted(() -> assertThat(shop.seen).containsExactlyInAnyOrderElementsOf(expected));
         shop.seen.clear();
     }
 
     private void awaitDone(String consumer) {
-        await().atMost(LONG).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             ConsumerInfo info = info(consumer);
             assertThat(info.getNumPending()).isZero();
             assertThat(info.getNumAckPending()).isZero();
@@ -284,7 +285,7 @@ class JetStreamListenerTest {
         List<String> texts = publishMany("js." + listener);
 
         // then
-        await().atMost(LONG).until(() -> shop.seen.size() >= MANY);
+        await().until(() -> shop.seen.size() >= MANY);
         assertThat(shop.seen).containsExactlyElementsOf(texts);
         shop.seen.clear();
     }
@@ -306,8 +307,7 @@ class JetStreamListenerTest {
 
         // then
         awaitSeen(expected);
-        await().atMost(LONG)
-                .untilAsserted(() -> assertThat(info("list").getNumAckPending()).isEqualTo(1));
+        await().untilAsserted(() -> assertThat(info("list").getNumAckPending()).isEqualTo(1));
         jetStream.execute(connection -> connection.jetStreamManagement().purgeStream("JS"));
         assertThat(info("list").getNumAckPending()).isZero();
     }
@@ -374,9 +374,9 @@ class JetStreamListenerTest {
     }
 
     private ReceivedMessage<String> deadLetter() {
-        List<ReceivedMessage<String>> letters = jetStream.fetch("DEAD", "undertaker", 1, LONG, String.class);
+        List<ReceivedMessage<String>> letters = jetStream.fetch("DEAD", "undertaker", 1, LIMIT, String.class);
         assertThat(letters).hasSize(1);
-        letters.get(0).ackSync(LONG);
+        letters.get(0).ackSync(LIMIT);
         return letters.get(0);
     }
 
@@ -420,7 +420,7 @@ class JetStreamListenerTest {
         // when
         listeners.start("new");
         listeners.start("last");
-        await().atMost(LONG).until(() -> hasConsumer("new"));
+        await().until(() -> hasConsumer("new"));
         jetStream.publish("js.start", "third");
 
         // then

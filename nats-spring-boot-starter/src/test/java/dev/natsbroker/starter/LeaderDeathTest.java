@@ -1,7 +1,7 @@
 package dev.natsbroker.starter;
 
+import static dev.natsbroker.starter.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.JetStreamOperations;
@@ -9,9 +9,9 @@ import dev.natsbroker.test.EmbeddedNats;
 import dev.natsbroker.test.NatsFault;
 import dev.natsbroker.test.NatsFaults;
 import io.nats.client.api.PublishAck;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -28,8 +28,8 @@ import org.springframework.context.annotation.Configuration;
             "nats.jetstream.streams.ORDERS.replicas=3"
         })
 @EmbeddedNats(servers = 3)
+@Tag("full")
 class LeaderDeathTest {
-    private static final Duration LONG = Duration.ofSeconds(90);
 
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
@@ -43,7 +43,7 @@ class LeaderDeathTest {
         CompletableFuture<PublishAck> placed;
         try (NatsFault lost = faults.losePublishAcks("ORDERS", Integer.MAX_VALUE)) {
             placed = CompletableFuture.supplyAsync(() -> place("order-1"));
-            await().atMost(LONG).until(() -> lost.hits() > 0); // stored, and the publisher does not know
+            await().until(() -> lost.hits() > 0); // stored, and the publisher does not know
             faults.killServer(faults.leaderOf("ORDERS"));
         }
 
@@ -54,8 +54,7 @@ class LeaderDeathTest {
 
     /** Stands for the application, which publishes with the same id until it has an answer. */
     private PublishAck place(String id) {
-        return await().atMost(LONG)
-                .ignoreExceptionsInstanceOf(NatsException.class)
+        return await().ignoreExceptionsInstanceOf(NatsException.class)
                 .until(
                         () -> jetStream
                                 .to("orders.new")

@@ -1,18 +1,19 @@
 package dev.natsbroker.starter;
 
+import static dev.natsbroker.starter.Wait.LIMIT;
+import static dev.natsbroker.starter.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.autoconfigure.client.NatsConnectionDetails;
 import dev.natsbroker.broker.NatsBroker;
+import dev.natsbroker.broker.config.BrokerOptionsBuilder;
 import dev.natsbroker.starter.OperatorKeys.User;
 import dev.natsbroker.test.NatsBrokerExtension;
 import io.nats.client.Connection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,31 +31,38 @@ import org.springframework.context.support.GenericApplicationContext;
 
 /** All ways to be let in that need keys, and WebSocket, as the properties name them. */
 class LoginsTest {
-    private static final Duration LONG = Duration.ofSeconds(20);
     private static final OperatorKeys KEYS = new OperatorKeys();
 
     @RegisterExtension
     static final NatsBrokerExtension operated = NatsBrokerExtension.builder()
-            .config(KEYS.configuration() + "websocket { host: 127.0.0.1, port: -1, no_tls: true }")
+            .options(LoginsTest::patient)
+            .config(KEYS.configuration() + "websocket { host: 127.0.0.1, port: -1, no_tls: true, handshake_timeout: "
+                    + LIMIT.toSeconds() + " }")
             .build();
 
     private static final User ALONE = KEYS.user(false);
 
     @RegisterExtension
     static final NatsBrokerExtension keyed = NatsBrokerExtension.builder()
+            .options(LoginsTest::patient)
             .config("authorization { users: [ { nkey: " + ALONE.key() + " } ] }")
             .build();
 
     @RegisterExtension
     static final NatsBrokerExtension tokened = NatsBrokerExtension.builder()
-            .options(options -> options.token("first"))
+            .options(options -> patient(options).token("first"))
             .build();
 
     @TempDir
     Path folder;
 
+    private static BrokerOptionsBuilder patient(BrokerOptionsBuilder options) {
+        return options.authorization(authorization -> authorization.timeout(LIMIT));
+    }
+
     private static SpringApplicationBuilder application(String server, String... properties) {
-        List<String> all = new ArrayList<>(List.of(properties));
+        List<String> all = new ArrayList<>(Wait.PROPERTIES);
+        all.addAll(List.of(properties));
         all.add("nats.servers=" + server);
         all.add("nats.startup=fail-fast");
         all.add("nats.reconnect.delay=20ms");
@@ -73,7 +81,7 @@ class LoginsTest {
 
     private static String userOf(Connection connection) throws Exception {
         byte[] info =
-                connection.request("$SYS.REQ.USER.INFO", new byte[0], LONG).getData();
+                connection.request("$SYS.REQ.USER.INFO", new byte[0], LIMIT).getData();
         return new String(info, StandardCharsets.UTF_8).replaceAll(".*\"user\":\"([^\"]*)\".*", "$1");
     }
 
@@ -160,7 +168,7 @@ class LoginsTest {
     private static void awaitReconnect(Connection connection, Runnable disconnect) {
         long before = connection.getStatistics().getReconnects();
         disconnect.run();
-        await().atMost(LONG).until(() -> connection.getStatistics().getReconnects() > before);
+        await().until(() -> connection.getStatistics().getReconnects() > before);
     }
 
     @Test
@@ -211,7 +219,7 @@ class LoginsTest {
         try (ConfigurableApplicationContext context =
                 run(new Renewed(broker.clientUri().toString(), () -> null, current::get))) {
             Connection connection = context.getBean(Connection.class);
-            connection.flush(LONG);
+            connection.flush(LIMIT);
 
             current.set("second");
             awaitReconnect(
@@ -219,7 +227,7 @@ class LoginsTest {
                     () -> broker.reload(
                             broker.options().toBuilder().token("second").build()));
 
-            connection.flush(LONG);
+            connection.flush(LIMIT);
         }
     }
 }

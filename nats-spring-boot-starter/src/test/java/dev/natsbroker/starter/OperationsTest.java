@@ -1,7 +1,7 @@
 package dev.natsbroker.starter;
 
+import static dev.natsbroker.starter.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.autoconfigure.endpoint.NatsEndpoint;
 import dev.natsbroker.spring.annotation.JetStreamListener;
@@ -26,7 +26,6 @@ import io.micrometer.observation.transport.SenderContext;
 import io.nats.client.ConnectionListener.Events;
 import io.nats.client.impl.Headers;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -57,7 +56,6 @@ import org.springframework.test.context.TestPropertySource;
             "management.endpoint.health.show-details=always"
         })
 class OperationsTest {
-    private static final Duration LONG = Duration.ofSeconds(10);
 
     @Autowired
     private NatsOperations nats;
@@ -137,7 +135,7 @@ class OperationsTest {
     }
 
     private void awaitSeen(String... expected) {
-        await().atMost(LONG).untilAsserted(() -> assertThat(desk.seen).containsExactlyInAnyOrder(expected));
+        await().untilAsserted(() -> assertThat(desk.seen).containsExactlyInAnyOrder(expected));
     }
 
     @Test
@@ -148,21 +146,19 @@ class OperationsTest {
 
         // then
         awaitSeen("hello/00-trace-01", "stored");
-        await().atMost(LONG)
-                .untilAsserted(() -> assertThat(tracing.received)
-                        .containsEntry("operations.core.{id}", "00-trace-01")
-                        .hasSizeGreaterThan(1));
+        await().untilAsserted(() -> assertThat(tracing.received)
+                .containsEntry("operations.core.{id}", "00-trace-01")
+                .hasSizeGreaterThan(1));
         assertThat(meters.get("nats.publish")
                         .tag("messaging.destination.template", "operations.core.{id}")
                         .timer()
                         .count())
                 .isPositive();
-        await().atMost(LONG)
-                .untilAsserted(() -> assertThat(meters.get("nats.listener.processed")
-                                .tag("listener", "core")
-                                .functionCounter()
-                                .count())
-                        .isPositive());
+        await().untilAsserted(() -> assertThat(meters.get("nats.listener.processed")
+                        .tag("listener", "core")
+                        .functionCounter()
+                        .count())
+                .isPositive());
         assertThat(meters.getMeters())
                 .flatExtracting(meter -> meter.getId().getTags())
                 .noneMatch(

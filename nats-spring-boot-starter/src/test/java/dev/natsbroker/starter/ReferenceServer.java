@@ -1,37 +1,29 @@
 package dev.natsbroker.starter;
 
-import static org.awaitility.Awaitility.await;
+import static dev.natsbroker.starter.Wait.LIMIT;
+import static dev.natsbroker.starter.Wait.await;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.springframework.util.FileSystemUtils;
 
 /** Another server in a process of its own, with JetStream in a temporary folder. */
 final class ReferenceServer extends TestServer {
-    private static final Duration LONG = Duration.ofSeconds(20);
 
     private final String executable;
     private final Path folder = Files.createTempDirectory("starter-suite");
-    private final int port = freePort();
+    private final ReservedPort reserved = new ReservedPort();
+    private final int port = reserved.number();
     private Process process;
 
     ReferenceServer(String executable) throws IOException {
         this.executable = executable;
         this.process = launch();
-    }
-
-    // Between here and the server's start somebody else may take the port; the server then says so and the suite fails.
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private Process launch() throws IOException {
@@ -48,7 +40,7 @@ final class ReferenceServer extends TestServer {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
-        await().atMost(LONG).pollDelay(Duration.ZERO).until(() -> {
+        await().until(() -> {
             if (!started.isAlive()) {
                 throw new IllegalStateException(executable + " ended: " + Files.readString(log));
             }
@@ -74,7 +66,7 @@ final class ReferenceServer extends TestServer {
     void stop() {
         process.destroy();
         try {
-            if (!process.waitFor(LONG.toSeconds(), TimeUnit.SECONDS)) {
+            if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroyForcibly().waitFor();
             }
         } catch (InterruptedException e) {
@@ -94,6 +86,7 @@ final class ReferenceServer extends TestServer {
     @Override
     public void close() {
         stop();
+        reserved.close();
         try {
             FileSystemUtils.deleteRecursively(folder);
         } catch (IOException e) {

@@ -1,7 +1,8 @@
 package dev.natsbroker.starter;
 
+import static dev.natsbroker.starter.Wait.LIMIT;
+import static dev.natsbroker.starter.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.annotation.JetStreamListener;
@@ -18,7 +19,6 @@ import dev.natsbroker.test.NatsAssertions;
 import dev.natsbroker.test.NatsFault;
 import dev.natsbroker.test.NatsFaults;
 import io.nats.client.Connection;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -28,6 +28,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -51,8 +52,8 @@ import org.springframework.context.annotation.Import;
             "nats.jetstream.listener.ack-wait=5s"
         })
 @EmbeddedNats(servers = 3)
+@Tag("full")
 class RollingRestartTest {
-    private static final Duration LONG = Duration.ofSeconds(60);
 
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
@@ -81,22 +82,20 @@ class RollingRestartTest {
             @Autowired Shop shop,
             NatsFaults faults,
             NatsAssertions assertions) {
-        await().atMost(LONG).until(() -> connection.getServers().size() == 3);
+        await().until(() -> connection.getServers().size() == 3);
 
         for (int server = 1; server <= 3; server++) {
             String stopped = faults.server(server).serverId();
             try (NatsFault away = faults.stopServer(server)) {
                 // What a client sends before it has seen the end of its socket is lost.
-                await().atMost(LONG)
-                        .until(() -> !connection.getServerInfo().getServerId().equals(stopped)
-                                && connection.getStatus() == Connection.Status.CONNECTED);
+                await().until(() -> !connection.getServerInfo().getServerId().equals(stopped)
+                        && connection.getStatus() == Connection.Status.CONNECTED);
                 assertThat(nats.request("price.tea", "tea", String.class))
                         .as("while %s", away)
                         .isEqualTo("tea costs 5");
             }
             String order = "order-" + server;
-            await().atMost(LONG)
-                    .ignoreExceptionsInstanceOf(NatsException.class)
+            await().ignoreExceptionsInstanceOf(NatsException.class)
                     .until(
                             () -> jetStream
                                     .to("orders.new")
@@ -105,13 +104,12 @@ class RollingRestartTest {
                                     .publish(),
                             Objects::nonNull);
             // A delivery that is lost with the next server would come again after later orders.
-            assertions.awaitIdle(LONG);
+            assertions.awaitIdle(LIMIT);
         }
 
         // An acknowledgement that is lost in an election brings its order again.
-        await().atMost(LONG)
-                .untilAsserted(() ->
-                        assertThat(shop.billed.stream().distinct()).containsExactly("order-1", "order-2", "order-3"));
+        await().untilAsserted(() ->
+                assertThat(shop.billed.stream().distinct()).containsExactly("order-1", "order-2", "order-3"));
     }
 
     /** The lease is longer than the test, so that only its watch can tell the one who waits that the lock is free. */
@@ -130,24 +128,22 @@ class RollingRestartTest {
         NatsLock lock = locks.obtain("inventory");
         try (NatsLockRegistry rival = new NatsLockRegistry(keyValue, locks.getLease());
                 BucketWatch watch = stock.watch(entry -> seen.add(entry.key()))) {
-            await().atMost(LONG).until(() -> seen.contains("tea"));
+            await().until(() -> seen.contains("tea"));
             lock.lock();
             long token = lock.fencingToken();
             Future<Long> nextToken = waitFor(rival.obtain("inventory"));
 
             try (NatsFault dead = killServerOf(connection, faults)) {
                 awaitWritten(stock, "coffee");
-                await().atMost(LONG)
-                        .untilAsserted(() -> assertThat(seen)
-                                .as("seen by %s while %s", watch, dead)
-                                .containsExactly("tea", "coffee"));
+                await().untilAsserted(() ->
+                        assertThat(seen).as("seen by %s while %s", watch, dead).containsExactly("tea", "coffee"));
                 assertThat(lock.isHeld()).isTrue();
                 assertThat(nextToken).isNotDone();
 
                 awaitWritten(ofLocks, "after"); // it has a leader again, too
                 lock.unlock();
 
-                assertThat(nextToken.get(LONG.toSeconds(), TimeUnit.SECONDS)).isGreaterThan(token);
+                assertThat(nextToken.get(LIMIT.toSeconds(), TimeUnit.SECONDS)).isGreaterThan(token);
             }
         }
     }
@@ -162,10 +158,9 @@ class RollingRestartTest {
         Thread waiter = new Thread(token, "rival");
         waiter.setDaemon(true);
         waiter.start();
-        await().atMost(LONG)
-                .until(() -> Stream.of(waiter.getStackTrace())
-                        .anyMatch(frame -> frame.getClassName().equals(Semaphore.class.getName())
-                                && frame.getMethodName().equals("tryAcquire")));
+        await().until(() -> Stream.of(waiter.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().equals(Semaphore.class.getName())
+                        && frame.getMethodName().equals("tryAcquire")));
         return token;
     }
 
@@ -179,8 +174,7 @@ class RollingRestartTest {
 
     /** A write that fails may have been stored, so it is repeated on the condition that it was not. */
     private static void awaitWritten(KeyValueBucket<String> bucket, String key) {
-        await().atMost(LONG)
-                .ignoreExceptionsInstanceOf(NatsException.class)
+        await().ignoreExceptionsInstanceOf(NatsException.class)
                 .until(() -> bucket.get(key) != null || bucket.create(key, "1") > 0);
     }
 }

@@ -1,8 +1,9 @@
 package dev.natsbroker.starter;
 
+import static dev.natsbroker.starter.Wait.LIMIT;
+import static dev.natsbroker.starter.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.spring.annotation.Subscribe;
 import dev.natsbroker.spring.core.RemoteErrorException;
@@ -13,7 +14,6 @@ import dev.natsbroker.spring.service.NatsService;
 import io.nats.client.Connection;
 import io.nats.service.Discovery;
 import io.nats.service.InfoResponse;
-import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +29,6 @@ import reactor.core.publisher.Mono;
 
 @NatsApplicationTest
 class ServicesTest {
-    private static final Duration LONG = Duration.ofSeconds(10);
 
     @Autowired
     private Orders orders;
@@ -47,7 +46,7 @@ class ServicesTest {
         @NatsExchange("{id}.get")
         Order get(@DestinationVariable String id);
 
-        @NatsExchange(value = "add", timeout = "2s")
+        @NatsExchange(value = "add", timeout = "2m")
         Mono<Integer> add(Order order, @Header("Priority") int priority);
 
         @NatsExchange("add")
@@ -85,20 +84,20 @@ class ServicesTest {
     @Test
     void shouldCallServicesByInterfaces(@Autowired Audit audit) {
         assertThat(orders.get("1")).isEqualTo(new Order("1", 7));
-        assertThat(orders.add(new Order("1", 2), 40).block(LONG)).isEqualTo(42);
-        assertThat(orders.addLater(new Order("1", 3), 40)).succeedsWithin(LONG).isEqualTo(43);
+        assertThat(orders.add(new Order("1", 2), 40).block(LIMIT)).isEqualTo(42);
+        assertThat(orders.addLater(new Order("1", 3), 40)).succeedsWithin(LIMIT).isEqualTo(43);
         assertThatExceptionOfType(RemoteErrorException.class)
                 .isThrownBy(() -> orders.get("0"))
                 .withMessageContaining("no order 0");
         orders.placed(new Order("1", 1));
-        await().atMost(LONG).untilAsserted(() -> assertThat(audit.placed).containsExactly(new Order("1", 1)));
+        await().untilAsserted(() -> assertThat(audit.placed).containsExactly(new Order("1", 1)));
     }
 
     @Test
     void shouldBeFoundByOtherClients(@Autowired Connection connection) {
         // given
         orders.get("1");
-        Discovery discovery = new Discovery(connection, 1_000, 1);
+        Discovery discovery = new Discovery(connection, LIMIT.toMillis(), 1);
 
         // when
         List<InfoResponse> found = discovery.info("orders");

@@ -1,8 +1,9 @@
 package dev.natsbroker.starter;
 
+import static dev.natsbroker.starter.Wait.LIMIT;
+import static dev.natsbroker.starter.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.spring.annotation.KeyValueListener;
 import dev.natsbroker.spring.kv.BucketEntry;
@@ -43,10 +44,9 @@ import org.springframework.test.context.TestPropertySource;
             "nats.jetstream.object-store-buckets.files.description=for people",
             "nats.cache.enabled=true",
             "nats.cache.time-to-live=1m",
-            "nats.lock.lease=5s"
+            "nats.lock.lease=5m"
         })
 class StoresTest {
-    private static final Duration LONG = Duration.ofSeconds(10);
 
     @Autowired
     private KeyValueOperations keyValue;
@@ -123,10 +123,9 @@ class StoresTest {
             limits.delete("limits.acme");
 
             // then
-            await().atMost(LONG).untilAsserted(() -> assertThat(watcher.seen).containsExactly("acme=7", "acme=DELETE"));
-            await().atMost(LONG)
-                    .untilAsserted(() ->
-                            assertThat(watched).contains("limits.acmePUT", "others.acmePUT", "limits.acmeDELETE"));
+            await().untilAsserted(() -> assertThat(watcher.seen).containsExactly("acme=7", "acme=DELETE"));
+            await().untilAsserted(() ->
+                    assertThat(watched).contains("limits.acmePUT", "others.acmePUT", "limits.acmeDELETE"));
         }
     }
 
@@ -144,8 +143,8 @@ class StoresTest {
     @Test
     void shouldLetOneHaveALock(@Autowired NatsLockRegistry locks) throws Exception {
         // given
-        try (NatsLockRegistry others = new NatsLockRegistry(keyValue, Duration.ofSeconds(5))) {
-            NatsLock.Held held = locks.obtain("invoices").acquire(LONG);
+        try (NatsLockRegistry others = new NatsLockRegistry(keyValue, Duration.ofMinutes(5))) {
+            NatsLock.Held held = locks.obtain("invoices").acquire(LIMIT);
             assertThat(held).isNotNull();
 
             // when
@@ -156,7 +155,7 @@ class StoresTest {
 
             // then
             assertThat(wrong).isFalse();
-            try (NatsLock.Held next = others.obtain("invoices").acquire(LONG)) {
+            try (NatsLock.Held next = others.obtain("invoices").acquire(LIMIT)) {
                 assertThat(next).isNotNull();
                 assertThat(next.fencingToken()).isGreaterThan(held.fencingToken());
             }

@@ -1,8 +1,9 @@
 package dev.natsbroker.starter;
 
+import static dev.natsbroker.starter.Wait.LIMIT;
+import static dev.natsbroker.starter.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.spring.annotation.NatsListener;
 import dev.natsbroker.spring.annotation.Subscribe;
@@ -52,7 +53,6 @@ import reactor.core.publisher.Mono;
 @NatsApplicationTest
 @TestPropertySource(properties = {"shop.subject=core.configured", "nats.listener.queue=core-default"})
 class SubscribeTest {
-    private static final Duration LONG = Duration.ofSeconds(10);
 
     @Autowired
     private NatsOperations nats;
@@ -196,7 +196,7 @@ class SubscribeTest {
     }
 
     private void awaitSeen(String... expected) {
-        await().atMost(LONG).untilAsserted(() -> assertThat(shop.seen).containsExactlyInAnyOrder(expected));
+        await().untilAsserted(() -> assertThat(shop.seen).containsExactlyInAnyOrder(expected));
         shop.seen.clear();
     }
 
@@ -246,7 +246,7 @@ class SubscribeTest {
         assertThat(nats.to("core.mono").payload(order).request(new ParameterizedTypeReference<List<Order>>() {}))
                 .containsExactly(order, order);
         assertThat(nats.requestAsync("core.stage", order, Order.class))
-                .succeedsWithin(LONG)
+                .succeedsWithin(LIMIT)
                 .isEqualTo(order);
     }
 
@@ -273,8 +273,8 @@ class SubscribeTest {
     @Test
     void shouldCollectManyReplies() {
         // when
-        List<String> replies =
-                nats.to("core.everyone").requestMany(RequestMany.within(LONG).atMost(2), String.class);
+        List<String> replies = nats.to("core.everyone")
+                .requestMany(RequestMany.within(Duration.ofHours(1)).atMost(2), String.class);
 
         // then
         assertThat(replies).containsExactlyInAnyOrder("one", "two");

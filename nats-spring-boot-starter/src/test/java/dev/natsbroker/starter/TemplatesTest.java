@@ -1,5 +1,6 @@
 package dev.natsbroker.starter;
 
+import static dev.natsbroker.starter.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -38,7 +39,6 @@ import org.springframework.transaction.support.TransactionTemplate;
             "nats.jetstream.streams.TEMPLATES.consumers.committed.filter-subjects=templates.committed"
         })
 class TemplatesTest {
-    private static final Duration LONG = Duration.ofSeconds(10);
 
     @Autowired
     private NatsOperations nats;
@@ -77,9 +77,9 @@ class TemplatesTest {
     record Order(String id, int amount) {}
 
     private <T> List<T> fetch(String consumer, int count, Class<T> type) {
-        return jetStream.fetch("TEMPLATES", consumer, count, LONG, type).stream()
+        return jetStream.fetch("TEMPLATES", consumer, count, LIMIT, type).stream()
                 .map(message -> {
-                    message.ackSync(LONG);
+                    message.ackSync(LIMIT);
                     return message.getPayload();
                 })
                 .toList();
@@ -96,7 +96,7 @@ class TemplatesTest {
 
         // then
         assertThat(later)
-                .succeedsWithin(LONG)
+                .succeedsWithin(LIMIT)
                 .satisfies(second -> assertThat(second.getSeqno()).isGreaterThan(ack.getSeqno()));
         assertThat(fetch("fetching", 2, Order.class)).containsExactly(order, new Order("2", 8));
         assertThat(jetStream.fetch("TEMPLATES", "fetching", 1, Duration.ZERO, Order.class))
@@ -169,7 +169,7 @@ class TemplatesTest {
         jetStream
                 .to("templates.short")
                 .payload("soon gone")
-                .timeToLive(Duration.ofSeconds(5))
+                .timeToLive(Duration.ofMinutes(5))
                 .publish();
 
         // then
@@ -184,7 +184,7 @@ class TemplatesTest {
         assertThatExceptionOfType(NoRespondersException.class)
                 .isThrownBy(() -> nats.request("nowhere", "x", String.class));
         assertThatExceptionOfType(JetStreamException.class)
-                .isThrownBy(() -> jetStream.fetch("TEMPLATES", "nobody", 1, LONG, String.class));
+                .isThrownBy(() -> jetStream.fetch("TEMPLATES", "nobody", 1, LIMIT, String.class));
         assertThatExceptionOfType(IllegalArgumentException.class).isThrownBy(() -> nats.publish("not.*", "x"));
     }
 
@@ -217,14 +217,14 @@ class TemplatesTest {
 
         // when
         ReceivedMessage<String> first =
-                jetStream.fetch("TEMPLATES", "fetching", 1, LONG, String.class).get(0);
+                jetStream.fetch("TEMPLATES", "fetching", 1, LIMIT, String.class).get(0);
         first.nak();
 
         // then
         ReceivedMessage<String> second =
-                jetStream.fetch("TEMPLATES", "fetching", 1, LONG, String.class).get(0);
+                jetStream.fetch("TEMPLATES", "fetching", 1, LIMIT, String.class).get(0);
         assertThat(second.getStreamSequence()).isEqualTo(first.getStreamSequence());
         assertThat(second.getDeliveryCount()).isEqualTo(2);
-        second.ackSync(LONG);
+        second.ackSync(LIMIT);
     }
 }

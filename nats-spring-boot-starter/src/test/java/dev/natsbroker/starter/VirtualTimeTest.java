@@ -1,7 +1,8 @@
 package dev.natsbroker.starter;
 
+import static dev.natsbroker.starter.Wait.LIMIT;
+import static dev.natsbroker.starter.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.spring.annotation.JetStreamListener;
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
@@ -21,6 +22,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.TestPropertySource;
 
 /** What needs hours, or a fault at the right moment: with the test support of our broker only. */
@@ -33,8 +35,8 @@ import org.springframework.test.context.TestPropertySource;
             "nats.jetstream.streams.SLOW.subjects=slow.*",
             "nats.jetstream.streams.DEAD.subjects=dead"
         })
+@ContextConfiguration(initializers = Wait.Timeouts.class)
 class VirtualTimeTest {
-    private static final Duration LONG = Duration.ofSeconds(20);
 
     @Autowired
     private JetStreamOperations jetStream;
@@ -80,14 +82,14 @@ class VirtualTimeTest {
     }
 
     private void awaitDeliveries(int count) throws Exception {
-        await().atMost(LONG).until(() -> slow.seen.size() == count);
-        connection.flush(LONG);
+        await().until(() -> slow.seen.size() == count);
+        connection.flush(LIMIT);
     }
 
     private void awaitGivenBack(NatsListenerEndpointRegistry listeners, int times) throws Exception {
         JetStreamListenerContainer hourly = (JetStreamListenerContainer) listeners.getContainer("hourly");
-        await().atMost(LONG).until(() -> hourly.getJetStreamState().nacked() == times);
-        connection.flush(LONG);
+        await().until(() -> hourly.getJetStreamState().nacked() == times);
+        connection.flush(LIMIT);
     }
 
     @Test
@@ -103,9 +105,9 @@ class VirtualTimeTest {
         clock.advance(Duration.ofHours(2));
 
         // then
-        nats.deadLettered("dead").awaitCount(1).causeMessages().containsExactly("not now");
+        nats.deadLettered("dead").awaitCount(1, LIMIT).causeMessages().containsExactly("not now");
         assertThat(slow.seen).containsExactly("now", "now", "now");
-        nats.awaitIdle();
+        nats.awaitIdle(LIMIT);
     }
 
     @Test
@@ -120,7 +122,7 @@ class VirtualTimeTest {
         clock.advance(Duration.ofSeconds(30));
 
         // then
-        await().atMost(LONG).untilAsserted(() -> assertThat(slow.seen).containsExactly("twice", "twice"));
-        nats.awaitIdle();
+        await().untilAsserted(() -> assertThat(slow.seen).containsExactly("twice", "twice"));
+        nats.awaitIdle(LIMIT);
     }
 }

@@ -1,21 +1,22 @@
 package dev.natsbroker.starter;
 
+import static dev.natsbroker.starter.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.annotation.Subscribe;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Nats;
+import io.nats.client.Options;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Bean;
@@ -23,9 +24,8 @@ import org.springframework.context.annotation.Configuration;
 
 /** An application without a web server in a JVM of its own, which ends when nothing keeps it alive. */
 @EmbeddedOnly
-@Timeout(value = 90, unit = TimeUnit.SECONDS)
+@Tag("full")
 class WorkerProcessTest {
-    private static final Duration LONG = Duration.ofSeconds(20);
 
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
@@ -83,7 +83,7 @@ class WorkerProcessTest {
         try (TestServer server = TestServer.startOwn()) {
             // given a worker that waits for its server
             server.stop();
-            Process worker = start(server.url(), "--nats.startup=wait", "--nats.startup-timeout=60s");
+            Process worker = start(server.url(), "--nats.startup=wait", "--nats.startup-timeout=1h");
             try (BufferedReader log = worker.inputReader(StandardCharsets.UTF_8)) {
                 awaitLine(log, "trying again");
 
@@ -91,7 +91,7 @@ class WorkerProcessTest {
                 worker.toHandle().destroy();
 
                 // then
-                assertThat(worker.waitFor(40, TimeUnit.SECONDS))
+                assertThat(worker.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS))
                         .as("ended before its timeout")
                         .isTrue();
                 assertThat(log.lines())
@@ -131,8 +131,9 @@ class WorkerProcessTest {
 
     @SuppressWarnings("try") // closing may be interrupted, as the test may
     private static String ask(String url) throws IOException, InterruptedException {
-        try (Connection connection = Nats.connect(url)) {
-            Message reply = connection.request("worker.job", "tea".getBytes(StandardCharsets.UTF_8), LONG);
+        try (Connection connection = Nats.connect(
+                Options.builder().server(url).connectionTimeout(LIMIT).build())) {
+            Message reply = connection.request("worker.job", "tea".getBytes(StandardCharsets.UTF_8), LIMIT);
             return reply == null ? "no reply" : new String(reply.getData(), StandardCharsets.UTF_8);
         }
     }

@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.broker;
 
+import static dev.natsbroker.autoconfigure.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.autoconfigure.ClientFixture;
@@ -36,12 +37,8 @@ class EmbeddedBrokerTest {
     private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
                     SslAutoConfiguration.class, NatsBrokerAutoConfiguration.class, NatsAutoConfiguration.class))
-            .withPropertyValues(
-                    "nats.broker.embedded=true",
-                    "nats.startup=fail-fast",
-                    "nats.connect-timeout=20s",
-                    "nats.drain-timeout=0",
-                    "nats.jetstream.streams.ORDERS.subjects=orders");
+            .withPropertyValues(ClientFixture.properties())
+            .withPropertyValues("nats.broker.embedded=true", "nats.jetstream.streams.ORDERS.subjects=orders");
 
     @Test
     void shouldServeItsOwnApplication() {
@@ -110,6 +107,7 @@ class EmbeddedBrokerTest {
         contextRunner
                 .withPropertyValues(
                         "nats.broker.authorization.users[0].nkey=" + new String(key.getPublicKey()),
+                        "nats.broker.authorization.timeout=" + LIMIT,
                         "nats.nkey-seed=" + new String(key.getSeed()))
                 .run(context -> assertThat(context).hasNotFailed());
     }
@@ -119,6 +117,7 @@ class EmbeddedBrokerTest {
         contextRunner
                 .withPropertyValues(
                         "nats.broker.tls.bundle=server",
+                        "nats.broker.tls.timeout=" + LIMIT,
                         "spring.ssl.bundle.pem.server.keystore.certificate=file:"
                                 + CERTIFICATES.resolve("server-ec.pem"),
                         "spring.ssl.bundle.pem.server.keystore.private-key=file:"
@@ -144,14 +143,16 @@ class EmbeddedBrokerTest {
             "nats.broker.tls.key-file=" + CERTIFICATES.resolve("server-ec-key.pem"),
             "nats.broker.tls.ca-file=" + CERTIFICATES.resolve("ca.pem"),
             "nats.broker.tls.verify=true",
+            "nats.broker.tls.timeout=" + LIMIT,
             "nats.broker.tls.handshake-first=true",
             "nats.ssl.bundle=client",
             "nats.ssl.tls-first=true",
-            "nats.connect-timeout=2s",
             "spring.ssl.bundle.pem.client.truststore.certificate=file:" + CERTIFICATES.resolve("ca.pem")
         };
         contextRunner
                 .withPropertyValues(properties)
+                // The client library notices the refusal only when its time is over.
+                .withPropertyValues("nats.connect-timeout=2s")
                 .run(context -> assertThat(context).getFailure().hasRootCauseInstanceOf(Exception.class));
         contextRunner
                 .withPropertyValues(properties)
@@ -180,7 +181,7 @@ class EmbeddedBrokerTest {
     @Test
     void shouldGiveWayToOtherDetails() {
         contextRunner
-                .withBean("details", NatsConnectionDetails.class, () -> () -> List.of("nats://127.0.0.1:1"))
+                .withBean("details", NatsConnectionDetails.class, () -> () -> List.of(ClientFixture.NO_SERVER))
                 .withPropertyValues("nats.startup=background", "nats.jetstream.provision=none")
                 .run(context ->
                         assertThat(context).hasNotFailed().doesNotHaveBean(EmbeddedBrokerConnectionDetails.class));

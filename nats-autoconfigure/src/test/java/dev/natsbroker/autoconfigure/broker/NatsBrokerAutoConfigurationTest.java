@@ -1,7 +1,9 @@
 package dev.natsbroker.autoconfigure.broker;
 
+import static dev.natsbroker.autoconfigure.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.autoconfigure.ClientFixture;
 import dev.natsbroker.broker.BrokerStartException;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
@@ -20,7 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,11 +72,14 @@ class NatsBrokerAutoConfigurationTest {
             contextRunner.run(context -> {
                 String port = context.getEnvironment().getProperty("local.nats.port");
 
-                try (Connection nats = Nats.connect("nats://127.0.0.1:" + port)) {
+                try (Connection nats = Nats.connect(Options.builder()
+                        .server("nats://127.0.0.1:" + port)
+                        .connectionTimeout(LIMIT)
+                        .build())) {
                     Subscription subscription = nats.subscribe("greetings");
                     nats.publish("greetings", "hello".getBytes(StandardCharsets.UTF_8));
 
-                    assertThat(subscription.nextMessage(Duration.ofSeconds(10)).getData())
+                    assertThat(subscription.nextMessage(LIMIT).getData())
                             .asString()
                             .isEqualTo("hello");
                 }
@@ -214,9 +218,13 @@ class NatsBrokerAutoConfigurationTest {
         @Test
         void shouldComeFromProperties() {
             contextRunner
-                    .withPropertyValues("nats.broker.server-name=spring", "nats.broker.authorization.token=secret")
+                    .withPropertyValues(
+                            "nats.broker.server-name=spring",
+                            "nats.broker.authorization.timeout=" + LIMIT,
+                            "nats.broker.authorization.token=secret")
                     .run(context -> {
                         Options options = new Options.Builder()
+                                .connectionTimeout(LIMIT)
                                 .server(brokerOf(context).clientUri().toString())
                                 .token("secret".toCharArray())
                                 .build();
@@ -282,12 +290,14 @@ class NatsBrokerAutoConfigurationTest {
             contextRunner
                     .withPropertyValues(
                             "nats.broker.tls.bundle=server",
+                            "nats.broker.tls.timeout=" + LIMIT,
                             "spring.ssl.bundle.pem.server.keystore.certificate=file:"
                                     + CERTIFICATES.resolve("server-ec.pem"),
                             "spring.ssl.bundle.pem.server.keystore.private-key=file:"
                                     + CERTIFICATES.resolve("server-ec-key.pem"))
                     .run(context -> {
                         Options options = new Options.Builder()
+                                .connectionTimeout(LIMIT)
                                 .server("tls://localhost:" + brokerOf(context).port())
                                 .sslContext(trusting(CERTIFICATES.resolve("ca.pem")))
                                 .build();
@@ -321,7 +331,7 @@ class NatsBrokerAutoConfigurationTest {
                 MeterRegistry registry = context.getBean(MeterRegistry.class);
                 NatsBrokerLifecycle lifecycle = context.getBean(NatsBrokerLifecycle.class);
                 try (Connection nats =
-                        Nats.connect(lifecycle.broker().clientUri().toString())) {
+                        Nats.connect(ClientFixture.client(lifecycle.broker()).build())) {
                     assertThat(nats.RTT()).isPositive();
                     assertThat(accepted(registry)).isEqualTo(1);
                 }
@@ -447,7 +457,7 @@ class NatsBrokerAutoConfigurationTest {
             contextRunner.run(context -> {
                 NatsBroker broker = brokerOf(context);
                 // A client keeps the broker in lame duck mode for a while.
-                try (Connection nats = Nats.connect(broker.clientUri().toString())) {
+                try (Connection nats = Nats.connect(ClientFixture.client(broker).build())) {
                     assertThat(nats.RTT()).isPositive();
                     broker.enterLameDuckMode();
 
@@ -481,8 +491,7 @@ class NatsBrokerAutoConfigurationTest {
     static class OwnBroker {
         @Bean(destroyMethod = "stop")
         NatsBroker ownBroker() {
-            return NatsBroker.start(
-                    BrokerOptions.builder().host("127.0.0.1").port(0).build());
+            return NatsBroker.start(ClientFixture.options().build());
         }
     }
 
@@ -490,11 +499,7 @@ class NatsBrokerAutoConfigurationTest {
     static class OwnOptions {
         @Bean
         BrokerOptions ownOptions() {
-            return BrokerOptions.builder()
-                    .host("127.0.0.1")
-                    .port(0)
-                    .serverName("own")
-                    .build();
+            return ClientFixture.options().serverName("own").build();
         }
     }
 

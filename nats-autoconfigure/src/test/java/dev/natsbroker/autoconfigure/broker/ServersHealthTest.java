@@ -1,16 +1,15 @@
 package dev.natsbroker.autoconfigure.broker;
 
+import static dev.natsbroker.autoconfigure.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.health.contributor.Status;
@@ -35,7 +34,7 @@ class ServersHealthTest {
 
     private static void awaitDetail(NatsBroker broker, String name, Object value) {
         NatsBrokerHealthIndicator indicator = new NatsBrokerHealthIndicator(() -> broker);
-        Awaitility.await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             assertThat(indicator.health().getStatus()).isEqualTo(Status.UP);
             assertThat(indicator.health().getDetails()).containsEntry(name, value);
         });

@@ -1,15 +1,16 @@
 package dev.natsbroker.autoconfigure.broker;
 
+import static dev.natsbroker.autoconfigure.Wait.LIMIT;
+import static dev.natsbroker.autoconfigure.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.autoconfigure.ClientFixture;
 import dev.natsbroker.autoconfigure.client.NatsAutoConfiguration;
 import io.nats.client.Connection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
@@ -30,13 +31,12 @@ class SslReloadTest {
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(
                         SslAutoConfiguration.class, NatsBrokerAutoConfiguration.class, NatsAutoConfiguration.class))
+                .withPropertyValues(ClientFixture.properties())
                 .withPropertyValues(
                         "nats.broker.embedded=true",
+                        "nats.broker.tls.timeout=" + LIMIT,
                         "nats.broker.tls.bundle=server",
                         "nats.ssl.bundle=client",
-                        "nats.startup=fail-fast",
-                        "nats.connect-timeout=20s",
-                        "nats.drain-timeout=0",
                         "nats.reconnect.delay=20ms",
                         "spring.ssl.bundle.pem.server.keystore.certificate=" + file("server-ec.pem"),
                         "spring.ssl.bundle.pem.server.keystore.private-key=" + file("server-ec-key.pem"),
@@ -58,7 +58,7 @@ class SslReloadTest {
                     CompletableFuture<Void> reconnecting = CompletableFuture.runAsync(() -> reconnect(connection));
 
                     // then
-                    Awaitility.await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+                    await().untilAsserted(() -> {
                         assertThat(connection.getStatistics().getReconnects()).isEqualTo(1);
                         assertThat(connection.getStatus()).isEqualTo(Connection.Status.CONNECTED);
                     });

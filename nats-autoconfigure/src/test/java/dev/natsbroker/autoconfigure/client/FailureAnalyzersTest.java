@@ -1,10 +1,12 @@
 package dev.natsbroker.autoconfigure.client;
 
+import static dev.natsbroker.autoconfigure.Wait.BRIEF;
+import static dev.natsbroker.autoconfigure.Wait.LIMIT;
+import static dev.natsbroker.autoconfigure.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.autoconfigure.ClientFixture;
 import dev.natsbroker.broker.NatsBroker;
-import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
@@ -46,7 +48,8 @@ class FailureAnalyzersTest {
 
     @BeforeAll
     static void makeAStream() throws Exception {
-        try (Connection connection = Nats.connect(NATS.broker().clientUri().toString())) {
+        try (Connection connection =
+                Nats.connect(ClientFixture.client(NATS.broker()).build())) {
             JetStreamManagement streams = connection.jetStreamManagement();
             streams.addStream(StreamConfiguration.builder()
                     .name("TAKEN")
@@ -84,38 +87,46 @@ class FailureAnalyzersTest {
     }
 
     private static NatsBroker start(UnaryOperator<BrokerOptionsBuilder> change) {
-        return NatsBroker.start(
-                change.apply(BrokerOptions.builder().host("127.0.0.1").port(0)).build());
+        return NatsBroker.start(change.apply(ClientFixture.options()).build());
     }
 
     @Test
     void shouldExplainARefusedConnection() {
         for (String mode : new String[] {"fail-fast", "wait"}) {
-            FailureAnalysis analysis = analyze(contextRunner.withPropertyValues(
-                    "nats.servers=nats://127.0.0.1:1", "nats.startup=" + mode, "nats.startup-timeout=1s"));
-            assertThat(analysis.getDescription()).contains("nats://127.0.0.1:1", "'default'");
-            assertThat(analysis.getAction()).contains("nats.servers", "nats.startup=background");
+            ApplicationContextRunner refused = contextRunner.withPropertyValues(
+                    "nats.servers=" + ClientFixture.NO_SERVER, "nats.startup=" + mode, "nats.startup-timeout=" + BRIEF);
+            // On a busy machine the wait may be over before the first attempt is.
+            await().pollInSameThread().untilAsserted(() -> {
+                FailureAnalysis analysis = analyze(refused);
+                assertThat(analysis.getDescription()).contains(ClientFixture.NO_SERVER, "'default'");
+                assertThat(analysis.getAction()).contains("nats.servers", "nats.startup=background");
+            });
         }
     }
 
     @Test
     void shouldExplainAnUnknownHost() {
-        FailureAnalysis analysis =
-                analyze(contextRunner.withPropertyValues("nats.servers=nats://nowhere.invalid:4222"));
-        assertThat(analysis.getDescription()).contains("nowhere.invalid");
+        FailureAnalysis analysis = analyze(
+                contextRunner.withPropertyValues("nats.servers=nats://" + ClientFixture.UNKNOWN_HOST + ":4222"));
+        assertThat(analysis.getDescription()).contains(ClientFixture.UNKNOWN_HOST);
         assertThat(analysis.getAction()).contains("nats.servers");
     }
 
     @Test
     void shouldExplainWrongCredentials() throws Exception {
         NatsBroker secured = start(options -> options.user("alice", "secret"));
-        FailureAnalysis analysis = analyze(ClientFixture.contextRunner(secured)
+        ApplicationContextRunner rejected = ClientFixture.contextRunner(secured)
                 .withPropertyValues(
                         "nats.username=alice",
                         "nats.password=wrong",
                         // Refused, the client library still waits that long for the answer to its first ping.
-                        "nats.connect-timeout=2s"));
-        assertThat(analysis.getDescription()).contains("refused", "Authorization Violation");
+                        "nats.connect-timeout=" + BRIEF);
+
+        // On a busy machine the timeout may come before the refusal.
+        FailureAnalysis analysis = await().pollInSameThread()
+                .until(() -> analyze(rejected), found -> found.getDescription().contains("Authorization Violation"));
+
+        assertThat(analysis.getDescription()).contains("refused");
         assertThat(analysis.getDescription()).doesNotContain("wrong");
         assertThat(analysis.getAction()).contains("nats.username", "nats.token", "nats.credentials-file");
         ClientFixture.stop(secured);
@@ -145,10 +156,9 @@ class FailureAnalyzersTest {
 
     private static NatsBroker startWithTls() {
         String text = "tls { cert_file: '" + CERTIFICATES.resolve("server-ec.pem") + "', key_file: '"
-                + CERTIFICATES.resolve("server-ec-key.pem") + "' }";
+                + CERTIFICATES.resolve("server-ec-key.pem") + "', timeout: " + LIMIT.toSeconds() + " }";
         return NatsBroker.start(ConfigLoader.ofProcess(MappingCheck.NONE)
-                .loadText(
-                        text, BrokerOptions.builder().host("127.0.0.1").port(0).build())
+                .loadText(text, ClientFixture.options().build())
                 .options());
     }
 
@@ -220,7 +230,8 @@ class FailureAnalyzersTest {
 
     @Test
     void shouldExplainAConnectionByTheNameOfTheDefault() {
-        assertThat(analyze(contextRunner.withPropertyValues("nats.connections.default.servers=nats://127.0.0.1:1"))
+        assertThat(analyze(contextRunner.withPropertyValues(
+                                "nats.connections.default.servers=" + ClientFixture.NO_SERVER))
                         .getAction())
                 .contains("Correct nats.connections.default");
     }

@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.client;
 
+import static dev.natsbroker.autoconfigure.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.autoconfigure.ClientFixture;
@@ -18,7 +19,9 @@ import io.nats.client.Connection;
 import io.nats.client.impl.ErrorListenerConsoleImpl;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.aot.hint.MemberCategory;
@@ -45,12 +48,20 @@ import org.springframework.core.test.tools.TestCompiler;
 import org.springframework.javapoet.ClassName;
 
 /** Runs Spring's ahead-of-time processing on an application, compiles what it generates, and runs that. */
+@Tag("full")
 class NatsAotTest {
+    /** JDK 17 looks for its generators once, by the thread's class loader, and the forked loader of the test finds none. */
+    @BeforeAll
+    static void loadRandomGenerators() {
+        assertThat(RandomGenerator.getDefault()).isNotNull();
+    }
+
     private static TestPropertyValues properties(NatsBroker broker) {
         return TestPropertyValues.of(ClientFixture.properties(broker))
                 .and(
                         "nats.connections.billing.servers=" + broker.clientUri(),
                         "nats.connections.billing.startup=fail-fast",
+                        "nats.connections.billing.connect-timeout=" + LIMIT,
                         "nats.connections.billing.drain-timeout=0",
                         "nats.connections.billing.options.callback.error=" + ErrorListenerConsoleImpl.class.getName(),
                         "nats.jetstream.streams.ORDERS.subjects=orders.>",
@@ -96,7 +107,7 @@ class NatsAotTest {
 
         context.getBean(JetStreamTemplate.class).publish("orders.new", new Cart(5));
         assertThat(context.getBean(Listeners.class).ordered)
-                .succeedsWithin(10, TimeUnit.SECONDS)
+                .succeedsWithin(LIMIT)
                 .isEqualTo(new Cart(5));
 
         context.getBean(KeyValueTemplate.class).bucket("settings", Quote.class).put("last", new Quote(7));

@@ -1,9 +1,10 @@
 package dev.natsbroker.autoconfigure.client;
 
+import static dev.natsbroker.autoconfigure.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.autoconfigure.ClientFixture;
 import dev.natsbroker.broker.NatsBroker;
-import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.spring.callout.AuthCallout;
@@ -20,7 +21,6 @@ import io.nats.client.Nats;
 import io.nats.client.Options;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -35,7 +35,6 @@ import org.springframework.security.oauth2.jwt.NimbusJwtDecoder;
 
 @SuppressWarnings("try") // close() of a jnats connection may throw InterruptedException
 class NatsAuthCalloutAutoConfigurationTest {
-    private static final Duration LONG = Duration.ofSeconds(20);
 
     private static String seed;
     private static NatsBroker broker;
@@ -45,12 +44,8 @@ class NatsAuthCalloutAutoConfigurationTest {
                     NatsAutoConfiguration.class,
                     NatsAuthCalloutAutoConfiguration.class,
                     NatsOidcCalloutAutoConfiguration.class))
-            .withPropertyValues(
-                    "nats.servers=" + broker.clientUri(),
-                    "nats.username=auth",
-                    "nats.password=auth",
-                    "nats.startup=fail-fast",
-                    "nats.drain-timeout=0");
+            .withPropertyValues(ClientFixture.properties(broker))
+            .withPropertyValues("nats.username=auth", "nats.password=auth");
 
     @BeforeAll
     static void startBroker() throws Exception {
@@ -61,32 +56,32 @@ class NatsAuthCalloutAutoConfigurationTest {
                         """
                         accounts { AUTH { users: [ { user: auth, password: auth } ] }, APP {}, PARTNERS {} }
                         authorization {
-                          timeout: 20
+                          timeout: %d
                           auth_callout { issuer: %s, account: AUTH, auth_users: [ auth ] }
                         }
-                        """.formatted(String.valueOf(key.getPublicKey())),
-                        BrokerOptions.builder().host("127.0.0.1").port(0).build())
+                        """.formatted(LIMIT.toSeconds(), String.valueOf(key.getPublicKey())),
+                        ClientFixture.options().build())
                 .options());
     }
 
     @AfterAll
     static void stopBroker() throws InterruptedException {
         broker.stop();
-        broker.awaitStopped(Duration.ofSeconds(10));
+        broker.awaitStopped(LIMIT);
     }
 
     private static Options.Builder client() {
         return Options.builder()
                 .server(broker.clientUri().toString())
                 .maxReconnects(0)
-                .connectionTimeout(LONG);
+                .connectionTimeout(LIMIT);
     }
 
     /** What the server knows of the client, in JSON. */
     private static String userInfo(Options.Builder options) throws Exception {
         try (Connection client = Nats.connect(options.build())) {
             byte[] answer =
-                    client.request("$SYS.REQ.USER.INFO", new byte[0], LONG).getData();
+                    client.request("$SYS.REQ.USER.INFO", new byte[0], LIMIT).getData();
             return new String(answer, StandardCharsets.UTF_8);
         }
     }
@@ -119,7 +114,7 @@ class NatsAuthCalloutAutoConfigurationTest {
                             "nats.auth-callout.issuer-seed=" + seed,
                             "nats.auth-callout.oidc.issuer-uri=" + issuer.url(),
                             "nats.auth-callout.oidc.audiences=nats",
-                            "nats.auth-callout.oidc.timeout=20s",
+                            "nats.auth-callout.oidc.timeout=" + LIMIT,
                             "nats.auth-callout.oidc.user-claim=preferred_username",
                             "nats.auth-callout.oidc.roles-claim=realm_access.roles",
                             "nats.auth-callout.oidc.account=APP",

@@ -1,7 +1,9 @@
 package dev.natsbroker.autoconfigure.client;
 
+import static dev.natsbroker.autoconfigure.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.autoconfigure.ClientFixture;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
@@ -38,7 +40,6 @@ import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -68,13 +69,11 @@ class NatsAutoConfigurationTest {
     private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
                     SslAutoConfiguration.class, JacksonAutoConfiguration.class, NatsAutoConfiguration.class))
-            .withPropertyValues("nats.servers=" + broker.clientUri(), "nats.startup=fail-fast", "nats.drain-timeout=0");
+            .withPropertyValues(ClientFixture.properties(broker));
 
     @BeforeAll
     static void startBroker() {
-        broker = NatsBroker.start(BrokerOptions.builder()
-                .host("127.0.0.1")
-                .port(0)
+        broker = NatsBroker.start(ClientFixture.options()
                 .jetStream(jetStream -> jetStream.enabled(true).storeDirectory(store))
                 .build());
     }
@@ -82,7 +81,7 @@ class NatsAutoConfigurationTest {
     @AfterAll
     static void stopBroker() throws InterruptedException {
         broker.stop();
-        broker.awaitStopped(Duration.ofSeconds(10));
+        broker.awaitStopped(LIMIT);
     }
 
     @Nested
@@ -124,7 +123,7 @@ class NatsAutoConfigurationTest {
             contextRunner
                     .withPropertyValues(
                             "nats.connection-name=mine",
-                            "nats.connect-timeout=3s",
+                            "nats.connect-timeout=3m",
                             "nats.ping-interval=7s",
                             "nats.max-pings-out=5",
                             "nats.inbox-prefix=_MINE.",
@@ -139,7 +138,7 @@ class NatsAutoConfigurationTest {
                     .run(context -> {
                         Options options = context.getBean(Connection.class).getOptions();
                         assertThat(options.getConnectionName()).isEqualTo("mine");
-                        assertThat(options.getConnectionTimeout()).hasSeconds(3);
+                        assertThat(options.getConnectionTimeout()).hasMinutes(3);
                         assertThat(options.getPingInterval()).hasSeconds(7);
                         assertThat(options.getMaxPingsOut()).isEqualTo(5);
                         assertThat(options.getInboxPrefix()).isEqualTo("_MINE.");
@@ -165,7 +164,9 @@ class NatsAutoConfigurationTest {
         void shouldStartWithoutAServer() {
             contextRunner
                     .withPropertyValues(
-                            "nats.servers=nats://127.0.0.1:1", "nats.startup=background", "nats.startup-timeout=50ms")
+                            "nats.servers=" + ClientFixture.NO_SERVER,
+                            "nats.startup=background",
+                            "nats.startup-timeout=50ms")
                     .run(context -> {
                         assertThat(context).hasNotFailed();
                         assertThat(context.getBean(Connection.class).getStatus())
@@ -178,7 +179,7 @@ class NatsAutoConfigurationTest {
         @Test
         void shouldFailWithoutAServerWhenToldTo() {
             contextRunner
-                    .withPropertyValues("nats.servers=nats://127.0.0.1:1")
+                    .withPropertyValues("nats.servers=" + ClientFixture.NO_SERVER)
                     .run(context -> assertThat(context)
                             .getFailure()
                             .hasRootCauseInstanceOf(ConnectException.class)
@@ -227,7 +228,7 @@ class NatsAutoConfigurationTest {
         @Test
         void shouldTakeDetailsInPlaceOfProperties() {
             contextRunner
-                    .withPropertyValues("nats.servers=nats://127.0.0.1:1")
+                    .withPropertyValues("nats.servers=" + ClientFixture.NO_SERVER)
                     .withBean(
                             NatsConnectionDetails.class,
                             () -> () -> List.of(broker.clientUri().toString()))
@@ -246,6 +247,8 @@ class NatsAutoConfigurationTest {
                     .withPropertyValues(
                             "nats.connections.billing.servers=" + broker.clientUri(),
                             "nats.connections.billing.connection-name=billing-app",
+                            "nats.connections.billing.connect-timeout=" + LIMIT,
+                            "nats.connections.billing.startup-timeout=" + LIMIT,
                             "nats.connections.billing.drain-timeout=0")
                     .run(context -> {
                         NatsConnections connections = context.getBean(NatsConnections.class);
@@ -272,7 +275,7 @@ class NatsAutoConfigurationTest {
         @Test
         void shouldRefuseTheNameOfTheDefault() {
             contextRunner
-                    .withPropertyValues("nats.connections.default.servers=nats://127.0.0.1:1")
+                    .withPropertyValues("nats.connections.default.servers=" + ClientFixture.NO_SERVER)
                     .run(context -> assertThat(context)
                             .getFailure()
                             .hasMessageContaining("connections.default")
@@ -312,7 +315,7 @@ class NatsAutoConfigurationTest {
             BrokerOptions options = ConfigLoader.ofProcess(MappingCheck.NONE)
                     .loadText(
                             "authorization { users = [ { nkey: " + key + " } ] }",
-                            BrokerOptions.builder().host("127.0.0.1").port(0).build())
+                            ClientFixture.options().build())
                     .options();
             try (NatsBroker secured = NatsBroker.start(options)) {
                 run(secured, "nats.nkey-seed=" + new String(seed));
@@ -352,9 +355,7 @@ class NatsAutoConfigurationTest {
         }
 
         private NatsBroker start(UnaryOperator<BrokerOptionsBuilder> change) {
-            return NatsBroker.start(
-                    change.apply(BrokerOptions.builder().host("127.0.0.1").port(0))
-                            .build());
+            return NatsBroker.start(change.apply(ClientFixture.options()).build());
         }
 
         private void run(NatsBroker secured, String... properties) {
@@ -553,11 +554,7 @@ class NatsAutoConfigurationTest {
         @Bean
         DefaultNatsConnectionFactory ownFactory() {
             return new DefaultNatsConnectionFactory(
-                    "own",
-                    () -> Options.builder()
-                            .server(broker.clientUri().toString())
-                            .build(),
-                    ConnectionSettings.DEFAULTS);
+                    "own", () -> ClientFixture.client(broker).build(), ConnectionSettings.DEFAULTS);
         }
     }
 

@@ -1,11 +1,12 @@
 package dev.natsbroker.autoconfigure.client;
 
+import static dev.natsbroker.autoconfigure.Wait.LIMIT;
+import static dev.natsbroker.autoconfigure.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.autoconfigure.ClientFixture;
+import dev.natsbroker.autoconfigure.ReservedPort;
 import dev.natsbroker.broker.NatsBroker;
-import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
@@ -21,6 +22,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -35,11 +37,10 @@ class NatsConnectionTest {
 
     private static NatsBroker startWithTls(String options) {
         String text = "tls { cert_file: '" + CERTIFICATES.resolve("server-ec.pem") + "', key_file: '"
-                + CERTIFICATES.resolve("server-ec-key.pem") + "', ca_file: '" + CERTIFICATES.resolve("ca.pem") + "', "
-                + options + " }";
+                + CERTIFICATES.resolve("server-ec-key.pem") + "', ca_file: '" + CERTIFICATES.resolve("ca.pem")
+                + "', timeout: " + LIMIT.toSeconds() + ", " + options + " }";
         return NatsBroker.start(ConfigLoader.ofProcess(MappingCheck.NONE)
-                .loadText(
-                        text, BrokerOptions.builder().host("127.0.0.1").port(0).build())
+                .loadText(text, ClientFixture.options().build())
                 .options());
     }
 
@@ -88,6 +89,7 @@ class NatsConnectionTest {
                             "nats.connections.billing.servers=tls://localhost:" + broker.port(),
                             "nats.connections.billing.ssl.bundle=client",
                             "nats.connections.billing.startup=fail-fast",
+                            "nats.connections.billing.connect-timeout=" + LIMIT,
                             "nats.connections.billing.drain-timeout=0")
                     .run(context -> assertThat(context.getBean("billingNatsConnection", Connection.class)
                                     .getStatus())
@@ -126,10 +128,13 @@ class NatsConnectionTest {
 
     @Nested
     class ConnectionEvents {
+        @AutoClose
+        private final ReservedPort reserved = new ReservedPort();
+
         @Test
         void shouldReachEventListeners(@TempDir Path store) throws Exception {
-            NatsBroker first = ClientFixture.start(0, store);
-            int port = first.port();
+            int port = reserved.number();
+            NatsBroker first = ClientFixture.start(port, store);
             ClientFixture.contextRunner(first)
                     .withBean(Observer.class, Observer::new)
                     .withPropertyValues("nats.reconnect.delay=20ms", "nats.reconnect.jitter=1ms")

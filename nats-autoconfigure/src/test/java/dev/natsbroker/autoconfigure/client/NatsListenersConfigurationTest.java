@@ -1,8 +1,9 @@
 package dev.natsbroker.autoconfigure.client;
 
+import static dev.natsbroker.autoconfigure.Wait.LIMIT;
+import static dev.natsbroker.autoconfigure.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.autoconfigure.ClientFixture;
 import dev.natsbroker.spring.annotation.JetStreamListener;
@@ -238,6 +239,7 @@ class NatsListenersConfigurationTest {
                         "nats.connections.billing.servers=" + NATS.broker().clientUri(),
                         "nats.connections.billing.connection-name=billing-app",
                         "nats.connections.billing.startup=fail-fast",
+                        "nats.connections.billing.connect-timeout=" + LIMIT,
                         "nats.connections.billing.drain-timeout=0")
                 .run(context -> {
                     assertThat(context.getBean("billingNatsTemplate", NatsTemplate.class)

@@ -1,8 +1,9 @@
 package dev.natsbroker.autoconfigure.client;
 
+import static dev.natsbroker.autoconfigure.Wait.LIMIT;
+import static dev.natsbroker.autoconfigure.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.autoconfigure.ClientFixture;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
@@ -29,7 +30,6 @@ import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.Subscription;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Nested;
@@ -50,8 +50,6 @@ import reactor.core.publisher.Flux;
 class NatsStoresConfigurationTest {
     @RegisterExtension
     static final ClientFixture NATS = new ClientFixture();
-
-    private static final Duration LIMIT = Duration.ofSeconds(10);
 
     private final ApplicationContextRunner contextRunner = NATS.contextRunner();
 
@@ -97,14 +95,14 @@ class NatsStoresConfigurationTest {
         @Test
         void shouldLockByTheirProperties() {
             contextRunner
-                    .withPropertyValues("nats.lock.bucket=my-locks", "nats.lock.lease=7s")
+                    .withPropertyValues("nats.lock.bucket=my-locks", "nats.lock.lease=7m")
                     .run(context -> {
                         NatsLockRegistry locks = context.getBean(NatsLockRegistry.class);
                         NatsLock lock = locks.obtain("report");
                         assertThat(lock.tryLock()).isTrue();
                         lock.unlock();
 
-                        assertThat(locks.getLease()).hasSeconds(7);
+                        assertThat(locks.getLease()).hasMinutes(7);
                         assertThat(context.getBean(Connection.class)
                                         .keyValueManagement()
                                         .getBucketNames())

@@ -1,10 +1,11 @@
 package dev.natsbroker.autoconfigure.client;
 
+import static dev.natsbroker.autoconfigure.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import dev.natsbroker.autoconfigure.ClientFixture;
 import dev.natsbroker.broker.NatsBroker;
-import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.spring.annotation.Subscribe;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsOperations;
@@ -12,7 +13,6 @@ import io.nats.client.Connection;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.Properties;
 import java.util.stream.Stream;
@@ -35,19 +35,18 @@ class StartCostTest {
     private final ApplicationContextRunner contextRunner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
                     SslAutoConfiguration.class, JacksonAutoConfiguration.class, NatsAutoConfiguration.class))
-            .withPropertyValues("nats.servers=" + broker.clientUri(), "nats.startup=fail-fast", "nats.drain-timeout=0")
+            .withPropertyValues(ClientFixture.properties(broker))
             .withBean(Application.class);
 
     @BeforeAll
     static void startBroker() {
-        broker = NatsBroker.start(
-                BrokerOptions.builder().host("127.0.0.1").port(0).build());
+        broker = NatsBroker.start(ClientFixture.options().build());
     }
 
     @AfterAll
     static void stopBroker() throws InterruptedException {
         broker.stop();
-        broker.awaitStopped(Duration.ofSeconds(10));
+        broker.awaitStopped(LIMIT);
     }
 
     @Test

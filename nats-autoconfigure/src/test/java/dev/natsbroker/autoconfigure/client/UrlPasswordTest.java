@@ -1,11 +1,12 @@
 package dev.natsbroker.autoconfigure.client;
 
+import static dev.natsbroker.autoconfigure.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import dev.natsbroker.autoconfigure.ClientFixture;
+import dev.natsbroker.autoconfigure.ReservedPort;
 import dev.natsbroker.autoconfigure.endpoint.NatsEndpoint;
 import dev.natsbroker.autoconfigure.endpoint.NatsEndpointAutoConfiguration;
 import dev.natsbroker.autoconfigure.health.NatsHealthContributorAutoConfiguration;
@@ -20,6 +21,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -34,6 +36,9 @@ import org.springframework.context.event.EventListener;
 @ExtendWith(OutputCaptureExtension.class)
 class UrlPasswordTest {
     private static final String SECRET = "s3cret";
+
+    @AutoClose
+    private final ReservedPort port = new ReservedPort();
 
     private final Logger logger = (Logger) LoggerFactory.getLogger("dev.natsbroker");
 
@@ -62,7 +67,7 @@ class UrlPasswordTest {
 
     @Test
     void shouldShowNoPasswordWhileConnectionsComeAndGo(CapturedOutput output, @TempDir Path store) throws Exception {
-        NatsBroker broker = ClientFixture.start(0, store);
+        NatsBroker broker = ClientFixture.start(port.number(), store);
         ClientFixture.contextRunner(
                         broker, NatsHealthContributorAutoConfiguration.class, NatsEndpointAutoConfiguration.class)
                 .withBean(Witness.class, Witness::new)
@@ -101,13 +106,13 @@ class UrlPasswordTest {
 
     @Test
     void shouldShowNoPasswordWhenTheStartFails(CapturedOutput output, @TempDir Path store) throws Exception {
-        NatsBroker broker = ClientFixture.start(0, store);
+        NatsBroker broker = ClientFixture.start(port.number(), store);
         ClientFixture.stop(broker);
         for (String url : new String[] {
             "nats://alice:" + SECRET + "@127.0.0.1:" + broker.port(),
-            "nats://alice:" + SECRET + "@nowhere.invalid",
-            "nats://alice:" + SECRET + "#@127.0.0.1",
-            "alice:" + SECRET + " @127.0.0.1"
+            "nats://alice:" + SECRET + "@" + ClientFixture.UNKNOWN_HOST,
+            "nats://alice:" + SECRET + "#@127.0.0.1:" + broker.port(),
+            "alice:" + SECRET + " @127.0.0.1:" + broker.port()
         }) {
             for (String mode : new String[] {"fail-fast", "wait"}) {
                 ClientFixture.contextRunner(broker)

@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.endpoint;
 
+import static dev.natsbroker.autoconfigure.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +14,6 @@ import dev.natsbroker.spring.listener.ListenerSnapshot;
 import dev.natsbroker.spring.listener.ListenerState;
 import java.util.Map;
 import java.util.Objects;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -41,7 +41,7 @@ class NatsEndpointAutoConfigurationTest {
             .withBean(Listener.class, Listener::new)
             .withPropertyValues(
                     "management.endpoints.web.exposure.include=nats",
-                    "nats.connections.billing.servers=nats://127.0.0.1:1",
+                    "nats.connections.billing.servers=" + ClientFixture.NO_SERVER,
                     "nats.connections.billing.startup=background");
 
     private final ReactiveWebApplicationContextRunner webContextRunner = new ReactiveWebApplicationContextRunner()
@@ -90,14 +90,12 @@ class NatsEndpointAutoConfigurationTest {
                 .run(context -> {
                     context.getBean(JetStreamTemplate.class).publish("shown", "x");
 
-                    Awaitility.await()
-                            .untilAsserted(() -> assertThat(context.getBean(NatsEndpoint.class)
-                                            .nats()
-                                            .jetStream())
-                                    .hasEntrySatisfying("shown", state -> {
-                                        assertThat(state.acked()).isEqualTo(1);
-                                        assertThat(state.deadLettered()).isZero();
-                                    }));
+                    await().untilAsserted(() -> assertThat(
+                                    context.getBean(NatsEndpoint.class).nats().jetStream())
+                            .hasEntrySatisfying("shown", state -> {
+                                assertThat(state.acked()).isEqualTo(1);
+                                assertThat(state.deadLettered()).isZero();
+                            }));
                 });
     }
 

@@ -1,9 +1,11 @@
 package dev.natsbroker.autoconfigure.health;
 
+import static dev.natsbroker.autoconfigure.Wait.LIMIT;
+import static dev.natsbroker.autoconfigure.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.autoconfigure.ClientFixture;
+import dev.natsbroker.autoconfigure.ReservedPort;
 import dev.natsbroker.autoconfigure.client.NatsAutoConfiguration;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
@@ -12,9 +14,9 @@ import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Subscription;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +36,8 @@ class NatsHealthContributorAutoConfigurationTest {
     @RegisterExtension
     static final ClientFixture NATS = new ClientFixture();
 
-    private static final Duration LIMIT = Duration.ofSeconds(5);
+    @AutoClose
+    private final ReservedPort reserved = new ReservedPort();
 
     private final ApplicationContextRunner contextRunner =
             NATS.contextRunner(NatsHealthContributorAutoConfiguration.class);
@@ -67,7 +70,7 @@ class NatsHealthContributorAutoConfigurationTest {
     @Test
     void shouldBeDownBeforeThereIsAConnection() {
         contextRunner
-                .withPropertyValues("nats.servers=nats://127.0.0.1:1", "nats.startup=background")
+                .withPropertyValues("nats.servers=" + ClientFixture.NO_SERVER, "nats.startup=background")
                 .run(context -> {
                     Health health = healthOf(context);
                     assertThat(health.getStatus()).isEqualTo(Status.DOWN);
@@ -77,8 +80,8 @@ class NatsHealthContributorAutoConfigurationTest {
 
     @Test
     void shouldBeDownWhileTheBrokerIsAway(@TempDir Path store) throws Exception {
-        NatsBroker first = ClientFixture.start(0, store);
-        int port = first.port();
+        int port = reserved.number();
+        NatsBroker first = ClientFixture.start(port, store);
         ClientFixture.contextRunner(first, NatsHealthContributorAutoConfiguration.class)
                 .withPropertyValues("nats.reconnect.delay=20ms", "nats.reconnect.jitter=1ms")
                 .run(context -> {
@@ -99,7 +102,7 @@ class NatsHealthContributorAutoConfigurationTest {
 
     @Test
     void shouldBeOutOfServiceWhileDraining() {
-        contextRunner.withPropertyValues("nats.drain-timeout=5s").run(context -> {
+        contextRunner.withPropertyValues("nats.drain-timeout=" + LIMIT).run(context -> {
             DefaultNatsConnectionFactory factory = context.getBean(DefaultNatsConnectionFactory.class);
             CompletableFuture<Health> during = new CompletableFuture<>();
             Connection connection = factory.getConnection();
@@ -111,7 +114,8 @@ class NatsHealthContributorAutoConfigurationTest {
                     })
                     .subscribe("work");
             connection.flush(LIMIT);
-            try (Connection other = Nats.connect(NATS.broker().clientUri().toString())) {
+            try (Connection other =
+                    Nats.connect(ClientFixture.client(NATS.broker()).build())) {
                 Subscription begun = other.subscribe("begun");
                 other.flush(LIMIT);
                 other.publish("work", null);
@@ -141,7 +145,7 @@ class NatsHealthContributorAutoConfigurationTest {
     void shouldTellOfEachConnectionByItsName() {
         contextRunner
                 .withPropertyValues(
-                        "nats.connections.billing.servers=nats://127.0.0.1:1",
+                        "nats.connections.billing.servers=" + ClientFixture.NO_SERVER,
                         "nats.connections.billing.startup=background")
                 .run(context -> {
                     CompositeHealthContributor all = context.getBean(CompositeHealthContributor.class);
@@ -191,6 +195,7 @@ class NatsHealthContributorAutoConfigurationTest {
                 .withPropertyValues(
                         "nats.connections.billing.servers=" + NATS.broker().clientUri(),
                         "nats.connections.billing.startup=fail-fast",
+                        "nats.connections.billing.connect-timeout=" + LIMIT,
                         "nats.connections.billing.drain-timeout=0")
                 .run(context -> {
                     CompositeHealthContributor all =

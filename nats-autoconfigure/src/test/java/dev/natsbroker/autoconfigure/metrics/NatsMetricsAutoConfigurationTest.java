@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.metrics;
 
+import static dev.natsbroker.autoconfigure.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.autoconfigure.ClientFixture;
@@ -15,7 +16,6 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
@@ -56,7 +56,7 @@ class NatsMetricsAutoConfigurationTest {
     void shouldMeasureConnections() {
         contextRunner
                 .withPropertyValues(
-                        "nats.connections.billing.servers=nats://127.0.0.1:1",
+                        "nats.connections.billing.servers=" + ClientFixture.NO_SERVER,
                         "nats.connections.billing.startup=background")
                 .run(context -> {
                     double before = count(context, "nats.client.out.messages", "connection", "default");
@@ -64,10 +64,9 @@ class NatsMetricsAutoConfigurationTest {
 
                     assertThat(gauge(context, "nats.client.connected", "connection", "default"))
                             .isEqualTo(1);
-                    Awaitility.await()
-                            .untilAsserted(() -> assertThat(
-                                            count(context, "nats.client.out.messages", "connection", "default"))
-                                    .isEqualTo(before + 1));
+                    await().untilAsserted(() -> assertThat(
+                                    count(context, "nats.client.out.messages", "connection", "default"))
+                            .isEqualTo(before + 1));
                     assertThat(count(context, "nats.client.out.bytes", "connection", "default"))
                             .isGreaterThan(5);
                     assertThat(count(context, "nats.client.in.bytes", "connection", "default"))
@@ -85,12 +84,10 @@ class NatsMetricsAutoConfigurationTest {
             context.getBean(NatsTemplate.class).request("works", "", String.class);
             context.getBean(NatsTemplate.class).publish("fails", "");
 
-            Awaitility.await()
-                    .untilAsserted(() -> assertThat(count(context, "nats.listener.processed", "listener", "works"))
-                            .isEqualTo(1));
-            Awaitility.await()
-                    .untilAsserted(() -> assertThat(count(context, "nats.listener.failed", "listener", "fails"))
-                            .isEqualTo(1));
+            await().untilAsserted(() -> assertThat(count(context, "nats.listener.processed", "listener", "works"))
+                    .isEqualTo(1));
+            await().untilAsserted(() -> assertThat(count(context, "nats.listener.failed", "listener", "fails"))
+                    .isEqualTo(1));
             assertThat(count(context, "nats.listener.received", "listener", "works", "kind", "core"))
                     .isEqualTo(1);
             assertThat(gauge(context, "nats.listener.in.flight", "listener", "works", "connection", "default"))
@@ -108,9 +105,8 @@ class NatsMetricsAutoConfigurationTest {
             NatsListenerContainerFactory factory = context.getBean(NatsListenerContainerFactory.class);
             registry.register(endpoint(), factory);
             context.getBean(NatsTemplate.class).request("late", "", String.class);
-            Awaitility.await()
-                    .untilAsserted(() -> assertThat(count(context, "nats.listener.processed", "listener", "late"))
-                            .isEqualTo(1));
+            await().untilAsserted(() -> assertThat(count(context, "nats.listener.processed", "listener", "late"))
+                    .isEqualTo(1));
 
             // The next listener with this id begins at zero.
             registry.unregister("late");
@@ -119,9 +115,8 @@ class NatsMetricsAutoConfigurationTest {
             assertThat(count(context, "nats.listener.processed", "listener", "late"))
                     .isZero();
             context.getBean(NatsTemplate.class).request("late", "", String.class);
-            Awaitility.await()
-                    .untilAsserted(() -> assertThat(count(context, "nats.listener.processed", "listener", "late"))
-                            .isEqualTo(1));
+            await().untilAsserted(() -> assertThat(count(context, "nats.listener.processed", "listener", "late"))
+                    .isEqualTo(1));
         });
     }
 
@@ -136,10 +131,9 @@ class NatsMetricsAutoConfigurationTest {
                 .run(context -> {
                     context.getBean(JetStreamTemplate.class).publish("metered.work.1", "fails");
 
-                    Awaitility.await()
-                            .untilAsserted(() -> assertThat(
-                                            count(context, "nats.listener.dead.lettered", "listener", "metered"))
-                                    .isEqualTo(1));
+                    await().untilAsserted(() -> assertThat(
+                                    count(context, "nats.listener.dead.lettered", "listener", "metered"))
+                            .isEqualTo(1));
                     assertThat(count(context, "nats.listener.acked", "listener", "metered"))
                             .isZero();
 
@@ -154,10 +148,8 @@ class NatsMetricsAutoConfigurationTest {
                     assertThat(count(context, "nats.listener.dead.lettered", "listener", "metered"))
                             .isZero();
                     context.getBean(JetStreamTemplate.class).publish("metered.work.2", "succeeds");
-                    Awaitility.await()
-                            .untilAsserted(
-                                    () -> assertThat(count(context, "nats.listener.acked", "listener", "metered"))
-                                            .isEqualTo(1));
+                    await().untilAsserted(() -> assertThat(count(context, "nats.listener.acked", "listener", "metered"))
+                            .isEqualTo(1));
                 });
     }
 
@@ -226,8 +218,7 @@ class NatsMetricsAutoConfigurationTest {
                 .withBean(Listener.class, Listener::new)
                 .run(context -> {
                     context.getBean(NatsTemplate.class).request("works", "", String.class);
-                    Awaitility.await()
-                            .untilAsserted(
+                    await().untilAsserted(
                                     () -> assertThat(count(context, "nats.listener.processed", "listener", "works"))
                                             .isEqualTo(1));
                 });

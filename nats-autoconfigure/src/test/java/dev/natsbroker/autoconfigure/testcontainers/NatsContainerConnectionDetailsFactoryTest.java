@@ -24,7 +24,7 @@ class NatsContainerConnectionDetailsFactoryTest {
 
     private final ApplicationContextRunner contextRunner = NATS.contextRunner()
             .withConfiguration(AutoConfigurations.of(ServiceConnectionAutoConfiguration.class))
-            .withPropertyValues("nats.servers=nats://127.0.0.1:1");
+            .withPropertyValues("nats.servers=" + ClientFixture.NO_SERVER);
 
     @Test
     void shouldConnectToAContainer() {

@@ -1,5 +1,6 @@
 package dev.natsbroker.test.autoconfigure;
 
+import static dev.natsbroker.test.SlowMachine.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.autoconfigure.broker.NatsBrokerLifecycle;
@@ -8,10 +9,13 @@ import dev.natsbroker.spring.core.NatsTemplate;
 import dev.natsbroker.test.NatsAssertions;
 import dev.natsbroker.test.NatsTestClock;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.context.ApplicationContext;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.DynamicPropertySource;
 
 @NatsTest(
         virtualTime = true,
@@ -22,6 +26,18 @@ import org.springframework.context.ApplicationContext;
             "nats.connections.billing.username=elsewhere"
         })
 class NatsTestTest {
+    @DynamicPropertySource
+    static void raiseTimeouts(DynamicPropertyRegistry properties) {
+        Stream.of(
+                        "connect-timeout",
+                        "request-timeout",
+                        "connections.billing.connect-timeout",
+                        "connections.billing.request-timeout",
+                        "jetstream.publish-timeout",
+                        "jetstream.provision-timeout")
+                .forEach(name -> properties.add("nats." + name, LIMIT::toString));
+    }
+
     @Autowired
     private NatsTemplate nats;
 
@@ -55,7 +71,7 @@ class NatsTestTest {
         jetStream.publish("orders.1", "tea");
 
         // then
-        assertions.awaitIdle();
+        assertions.awaitIdle(LIMIT);
         assertThat(orders.handled).contains("tea");
         clock.advance(Duration.ofMinutes(1));
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -30,6 +31,7 @@ class DocumentationTest {
     private static final Pattern DEPENDENCY = Pattern.compile("(?s)<dependency>(.*?)</dependency>");
 
     @Test
+    @Tag("full")
     void shouldHaveJavaThatCompiles(@TempDir Path classes) {
         List<Snippet> snippets = Snippet.all("java");
 

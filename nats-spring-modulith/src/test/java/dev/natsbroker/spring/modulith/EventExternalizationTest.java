@@ -1,7 +1,8 @@
 package dev.natsbroker.spring.modulith;
 
+import static dev.natsbroker.spring.modulith.Wait.LIMIT;
+import static dev.natsbroker.spring.modulith.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.test.EmbeddedNats;
@@ -32,6 +33,7 @@ import org.springframework.modulith.events.EventPublication.Status;
 import org.springframework.modulith.events.Externalized;
 import org.springframework.modulith.events.IncompleteEventPublications;
 import org.springframework.modulith.events.core.EventPublicationRepository;
+import org.springframework.test.context.ContextConfiguration;
 import org.springframework.transaction.support.TransactionTemplate;
 
 @EmbeddedNats
@@ -40,6 +42,7 @@ import org.springframework.transaction.support.TransactionTemplate;
             "spring.modulith.events.jdbc.schema-initialization.enabled=true",
             "nats.jetstream.streams.ORDERS.subjects=orders.>"
         })
+@ContextConfiguration(initializers = Wait.Timeouts.class)
 class EventExternalizationTest {
     private static final UUID TENANT = UUID.fromString("7f0f1d9e-0000-4000-8000-000000000001");
 
@@ -115,7 +118,7 @@ class EventExternalizationTest {
     }
 
     private PublishedMessage published(String subject) {
-        return nats.published(subject).awaitCount(1).messages().get(0);
+        return nats.published(subject).awaitCount(1, LIMIT).messages().get(0);
     }
 
     private boolean isCompleted(Object event) {
@@ -131,7 +134,8 @@ class EventExternalizationTest {
         // then
         assertThat(published("orders.created").text()).isEqualTo("{\"id\":\"1\"}");
         await().until(() -> isCompleted(new Created("1")));
-        EventExternalized<Created, PublishAck> event = application.externalized.poll(5, TimeUnit.SECONDS);
+        EventExternalized<Created, PublishAck> event =
+                application.externalized.poll(LIMIT.toSeconds(), TimeUnit.SECONDS);
         assertThat(event).isNotNull();
         assertThat(event.getBrokerResult().getStream()).isEqualTo("ORDERS");
     }

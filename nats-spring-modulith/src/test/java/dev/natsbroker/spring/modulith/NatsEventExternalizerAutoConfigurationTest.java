@@ -1,21 +1,22 @@
 package dev.natsbroker.spring.modulith;
 
+import static dev.natsbroker.spring.modulith.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.JetStreamTemplate;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
+import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.converter.JacksonConverter;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import dev.natsbroker.test.EmbeddedNats;
 import dev.natsbroker.test.NatsAssertions;
 import io.nats.client.Connection;
-import io.nats.client.JetStreamOptions;
 import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -32,8 +33,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 @EmbeddedNats
 class NatsEventExternalizerAutoConfigurationTest {
-    private static final JetStreamOptions PATIENT =
-            JetStreamOptions.builder().requestTimeout(Duration.ofSeconds(10)).build();
 
     private static final PayloadConverters CONVERTERS =
             new PayloadConverters(List.of(), List.of(new JacksonConverter(JsonMapper.shared())));
@@ -72,7 +71,9 @@ class NatsEventExternalizerAutoConfigurationTest {
                 .withConfiguration(AutoConfigurations.of(
                         EventExternalizationAutoConfiguration.class, NatsEventExternalizerAutoConfiguration.class))
                 .withUserConfiguration(Application.class)
-                .withBean(JetStreamOperations.class, () -> new JetStreamTemplate(new Fixed(connection), CONVERTERS));
+                .withBean(
+                        JetStreamOperations.class,
+                        () -> new JetStreamTemplate(new Fixed(connection), CONVERTERS, LIMIT, SendObservations.NONE));
     }
 
     @Test
@@ -95,10 +96,13 @@ class NatsEventExternalizerAutoConfigurationTest {
 
     @Test
     void shouldPublishWhatAnOutboxGives(NatsBroker broker, NatsAssertions nats) throws Exception {
-        Connection connection = Nats.connect(broker.clientUri().toString());
+        Connection connection = Nats.connect(Options.builder()
+                .server(broker.clientUri().toString())
+                .connectionTimeout(LIMIT)
+                .build());
         try {
             connection
-                    .jetStreamManagement(PATIENT)
+                    .jetStreamManagement()
                     .addStream(StreamConfiguration.builder()
                             .name("ORDERS")
                             .subjects("orders.>")

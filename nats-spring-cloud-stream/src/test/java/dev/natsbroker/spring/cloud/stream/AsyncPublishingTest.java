@@ -3,6 +3,7 @@ package dev.natsbroker.spring.cloud.stream;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.message;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.next;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.text;
+import static dev.natsbroker.spring.cloud.stream.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -74,7 +75,7 @@ class AsyncPublishingTest {
         output.send(message("1"));
 
         // then
-        ErrorMessage error = errors.poll(10, TimeUnit.SECONDS);
+        ErrorMessage error = errors.poll(LIMIT.toSeconds(), TimeUnit.SECONDS);
         assertThat(error).isNotNull();
         assertThat(text(error.getOriginalMessage())).isEqualTo("1");
         assertThat(error.getPayload())
@@ -84,6 +85,7 @@ class AsyncPublishingTest {
 
     @Test
     void shouldKeepTheOrderWithoutWaiting() {
+
         // given
         properties.getExtension().setAsync(true);
         QueueChannel input = fixture.receive("ordered", "group");

@@ -156,6 +156,11 @@ class BinderContractTest {
         assertThat(next(second)).isEqualTo("3");
     }
 
+    /** For a consumer that is there already: the fixture's ack wait would differ from its own. */
+    private static ExtendedConsumerProperties<NatsConsumerProperties> asItIs() {
+        return new ExtendedConsumerProperties<>(new NatsConsumerProperties());
+    }
+
     @Test
     void shouldKeepMessagesForRequiredGroups() {
         // given
@@ -166,8 +171,8 @@ class BinderContractTest {
         fixture.send("required", properties).send(message("kept"));
 
         // then
-        assertThat(next(fixture.receive("required", "one"))).isEqualTo("kept");
-        assertThat(next(fixture.receive("required", "two"))).isEqualTo("kept");
+        assertThat(next(fixture.receive("required", "one", asItIs()))).isEqualTo("kept");
+        assertThat(next(fixture.receive("required", "two", asItIs()))).isEqualTo("kept");
     }
 
     @Test
@@ -183,7 +188,7 @@ class BinderContractTest {
                                         .durable("mine")
                                         .filterSubject("named")
                                         .build()));
-        ExtendedConsumerProperties<NatsConsumerProperties> properties = consumer();
+        ExtendedConsumerProperties<NatsConsumerProperties> properties = asItIs();
         properties.getExtension().setDurableName("mine");
 
         // then

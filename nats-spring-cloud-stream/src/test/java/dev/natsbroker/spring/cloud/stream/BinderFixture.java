@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.cloud.stream;
 
+import static dev.natsbroker.spring.cloud.stream.Wait.LIMIT;
+
 import dev.natsbroker.autoconfigure.client.NatsAutoConfiguration;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.spring.cloud.stream.config.NatsBinderAutoConfiguration;
@@ -8,10 +10,12 @@ import dev.natsbroker.spring.cloud.stream.properties.NatsConsumerProperties;
 import dev.natsbroker.spring.cloud.stream.properties.NatsProducerProperties;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.integration.autoconfigure.IntegrationAutoConfiguration;
 import org.springframework.cloud.stream.binder.Binding;
@@ -32,7 +36,6 @@ import org.springframework.messaging.support.MessageBuilder;
 
 /** The binder in a context of its own, without the rest of Spring Cloud Stream. */
 final class BinderFixture implements AutoCloseable {
-    private static final long LIMIT_MILLIS = 10_000;
 
     private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
     private final List<Binding<MessageChannel>> bindings = new ArrayList<>();
@@ -48,7 +51,8 @@ final class BinderFixture implements AutoCloseable {
                 broker.clientUri().toString(),
                 "spring.cloud.stream.nats.binder.stream.storage",
                 "memory"));
-        for (String property : properties) {
+        for (String property :
+                Stream.concat(Wait.PROPERTIES.stream(), Stream.of(properties)).toList()) {
             String[] nameAndValue = property.split("=", 2);
             all.put(nameAndValue[0], nameAndValue[1]);
         }
@@ -85,6 +89,8 @@ final class BinderFixture implements AutoCloseable {
                 new ExtendedConsumerProperties<>(new NatsConsumerProperties());
         properties.setBackOffInitialInterval(10);
         properties.setBackOffMaxInterval(10);
+        // Longer than a test, so that it cannot make up for a message that a binding has failed to give back.
+        properties.getExtension().setAckWait(Duration.ofHours(1));
         return properties;
     }
 
@@ -151,9 +157,9 @@ final class BinderFixture implements AutoCloseable {
     }
 
     static Message<?> nextMessage(QueueChannel channel) {
-        Message<?> message = channel.receive(LIMIT_MILLIS);
+        Message<?> message = channel.receive(LIMIT.toMillis());
         if (message == null) {
-            throw new AssertionError("No message within " + LIMIT_MILLIS + " ms");
+            throw new AssertionError("No message within " + LIMIT);
         }
         return message;
     }

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.cloud.stream;
 
+import static dev.natsbroker.spring.cloud.stream.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.test.EmbeddedNats;
@@ -7,7 +8,6 @@ import io.nats.client.Connection;
 import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -28,6 +28,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.support.MessageBuilder;
+import org.springframework.test.context.ContextConfiguration;
 import reactor.core.publisher.Flux;
 
 /** A sender chooses neither the function that gets its message, nor where the result goes. */
@@ -53,8 +54,8 @@ import reactor.core.publisher.Flux;
             "spring.cloud.stream.nats.bindings.batch-in-0.consumer.core=false",
             "logging.level.root=warn"
         })
+@ContextConfiguration(initializers = Wait.Timeouts.class)
 class ControlHeadersTest {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final String SEND_TO = "spring.cloud.stream.sendto.destination";
 
     /** Spring Cloud Function makes headers of its members; only the prefix that it gives them keeps them harmless. */

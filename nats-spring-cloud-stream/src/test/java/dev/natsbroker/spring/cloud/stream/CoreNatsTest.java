@@ -4,9 +4,10 @@ import static dev.natsbroker.spring.cloud.stream.BinderFixture.message;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.next;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.nextMessage;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.text;
+import static dev.natsbroker.spring.cloud.stream.Wait.LIMIT;
+import static dev.natsbroker.spring.cloud.stream.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.spring.cloud.stream.properties.NatsConsumerProperties;
@@ -121,7 +122,7 @@ class CoreNatsTest {
 
         // then
         for (String expected : List.of("1", "1", "1", "2", "2", "2")) {
-            assertThat(handled.poll(10, TimeUnit.SECONDS)).isEqualTo(expected);
+            assertThat(handled.poll(LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo(expected);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.cloud.stream;
 
+import static dev.natsbroker.spring.cloud.stream.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.autoconfigure.client.NatsOptionsCustomizer;
@@ -49,6 +50,7 @@ class LateServerTest {
                 .web(WebApplicationType.NONE)
                 .properties(
                         "nats.servers=" + broker.clientUri(),
+                        "nats.connect-timeout=" + LIMIT,
                         "nats.startup-timeout=50ms",
                         "nats.reconnect.delay=50ms",
                         "spring.cloud.stream.binding-retry-interval=1",
@@ -66,7 +68,8 @@ class LateServerTest {
             try (BinderFixture other = new BinderFixture(broker)) {
                 other.send("late").send(BinderFixture.message("hello"));
             }
-            assertThat(application.received.poll(10, TimeUnit.SECONDS)).isEqualTo("hello");
+            assertThat(application.received.poll(LIMIT.toSeconds(), TimeUnit.SECONDS))
+                    .isEqualTo("hello");
         }
     }
 }

@@ -2,23 +2,23 @@ package dev.natsbroker.spring.cloud.stream;
 
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.message;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.text;
-import static java.nio.charset.StandardCharsets.US_ASCII;
+import static dev.natsbroker.spring.cloud.stream.Wait.LIMIT;
+import static dev.natsbroker.spring.cloud.stream.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.spring.cloud.stream.properties.NatsConsumerProperties;
-import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.test.EmbeddedNats;
 import dev.natsbroker.test.NatsAssertions;
-import io.nats.client.Connection;
+import dev.natsbroker.test.NatsTestClock;
+import io.nats.client.Subscription;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.springframework.cloud.stream.binder.Binding;
 import org.springframework.cloud.stream.binder.DefaultPollableMessageSource;
@@ -68,7 +68,7 @@ class PolledConsumerTest {
         // then
         assertThat(List.of(first, second, third)).containsExactly(true, true, false);
         assertThat(handled).containsExactly("1", "2");
-        nats.awaitIdle();
+        nats.awaitIdle(LIMIT);
     }
 
     @Test
@@ -105,12 +105,12 @@ class PolledConsumerTest {
         assertThat(polled).isTrue();
         assertThat(handled).containsExactly("1", "1", "1");
         assertThat(nats.deadLettered("dead.failing.failing-group")
-                        .awaitCount(1)
+                        .awaitCount(1, LIMIT)
                         .deadLetters()
                         .get(0)
                         .cause())
                 .isEqualTo(IllegalStateException.class.getName());
-        nats.awaitIdle();
+        nats.awaitIdle(LIMIT);
     }
 
     @Test
@@ -124,32 +124,7 @@ class PolledConsumerTest {
                     throw new IllegalStateException("never");
                 }))
                 .hasRootCauseMessage("never");
-        nats.awaitIdle();
-    }
-
-    @Test
-    void shouldKeepAMessageForItsHandlerLongerThanTheAckWait(NatsAssertions nats) {
-        // given
-        properties.getExtension().setAckWait(Duration.ofMillis(300));
-        bind("slow");
-        fixture.send("slow").send(message("1"));
-
-        AtomicInteger signals = new AtomicInteger();
-        Connection connection = fixture.bean(NatsConnectionFactory.class).getConnection();
-        connection
-                .createDispatcher(ack -> signals.addAndGet(new String(ack.getData(), US_ASCII).equals("+WPI") ? 1 : 0))
-                .subscribe("$JS.ACK.>");
-
-        // when: there is a signal at each third of the ack wait
-        source.poll(message -> {
-            await().until(() -> signals.get() == 5);
-            handled.add(text(message));
-        });
-
-        // then
-        nats.awaitIdle();
-        assertThat(source.poll(message -> handled.add(text(message)))).isFalse();
-        assertThat(handled).containsExactly("1");
+        nats.awaitIdle(LIMIT);
     }
 
     @Test
@@ -166,5 +141,41 @@ class PolledConsumerTest {
         // then
         assertThat(polled).isFalse();
         await().until(() -> source.poll(message -> handled.add(text(message))));
+    }
+
+    @Nested
+    @EmbeddedNats(virtualTime = true)
+    class InVirtualTime {
+        @Test
+        void shouldKeepAMessageForItsHandlerLongerThanTheAckWait(NatsAssertions nats, NatsTestClock clock) {
+            // given: the binding signals progress in real time, at each third of the ack wait
+            Duration ackWait = Duration.ofMillis(60);
+            properties.getExtension().setAckWait(ackWait);
+            bind("slow");
+            fixture.send("slow").send(message("1"));
+
+            // when: two ack waits pass
+            source.poll(message -> {
+                for (int i = 0; i < 6; i++) {
+                    clock.advance(ackWait.dividedBy(3));
+                    awaitProgressSignal();
+                }
+                handled.add(text(message));
+            });
+
+            // then
+            nats.awaitIdle(LIMIT);
+            assertThat(source.poll(message -> handled.add(text(message)))).isFalse();
+            assertThat(handled).containsExactly("1");
+        }
+
+        private void awaitProgressSignal() {
+            fixture.jetStream().execute(connection -> {
+                Subscription acks = connection.subscribe("$JS.ACK.>");
+                assertThat(acks.nextMessage(LIMIT).getData()).asString().isEqualTo("+WPI");
+                acks.unsubscribe();
+                return acks;
+            });
+        }
     }
 }

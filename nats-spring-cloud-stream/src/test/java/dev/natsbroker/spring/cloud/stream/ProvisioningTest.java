@@ -4,9 +4,9 @@ import static dev.natsbroker.spring.cloud.stream.BinderFixture.consumer;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.message;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.next;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.producer;
+import static dev.natsbroker.spring.cloud.stream.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.spring.cloud.stream.properties.NatsConsumerProperties;

@@ -3,6 +3,7 @@ package dev.natsbroker.spring.cloud.stream;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.consumer;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.message;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.text;
+import static dev.natsbroker.spring.cloud.stream.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -68,9 +69,9 @@ class RedeliveryTest {
     }
 
     private String next() throws InterruptedException {
-        String text = handled.poll(10, TimeUnit.SECONDS);
+        String text = handled.poll(LIMIT.toSeconds(), TimeUnit.SECONDS);
         if (text == null) {
-            throw new AssertionError("Nothing was handled within 10 s");
+            throw new AssertionError("Nothing was handled within " + LIMIT);
         }
         return text;
     }
@@ -80,10 +81,12 @@ class RedeliveryTest {
         // given
         properties.setBackOffInitialInterval(200);
         properties.setBackOffMaxInterval(200);
+        CountDownLatch bothSent = new CountDownLatch(1);
         handle("redelivered", message -> {
             boolean again = message.getHeaders().get(NatsHeaders.DELIVERY, Long.class) > 1;
             handled.add(text(message) + (again ? " again" : ""));
             if (text(message).equals("1") && !again) {
+                awaitQuietly(bothSent); // the delay must not be over before the other message is there
                 throw new IllegalStateException("first");
             }
         });
@@ -92,6 +95,7 @@ class RedeliveryTest {
         var output = fixture.send("redelivered");
         output.send(message("1"));
         output.send(message("2"));
+        bothSent.countDown();
 
         // then
         assertThat(List.of(next(), next(), next())).containsExactly("1", "2", "1 again");
@@ -109,14 +113,14 @@ class RedeliveryTest {
         // then
         assertThat(List.of(next(), next(), next())).containsExactly("1", "1", "1");
         DeadLetter letter = nats.deadLettered("dead.orders_created.orders_created-group")
-                .awaitCount(1)
+                .awaitCount(1, LIMIT)
                 .deadLetters()
                 .get(0);
         assertThat(letter.originalSubject()).isEqualTo("orders.created");
         assertThat(letter.cause()).isEqualTo(IllegalArgumentException.class.getName());
         assertThat(letter.causeMessage()).isEqualTo("no 1");
         assertThat(letter.message().text()).isEqualTo("1");
-        nats.awaitIdle();
+        nats.awaitIdle(LIMIT);
         assertThat(handled).isEmpty();
         assertThat(messagesIn("dead_orders_created_orders_created-group")).isEqualTo(1);
     }
@@ -146,13 +150,13 @@ class RedeliveryTest {
         fixture.send("handled").send(message("1"));
 
         // then
-        ErrorMessage error = errors.poll(10, TimeUnit.SECONDS);
+        ErrorMessage error = errors.poll(LIMIT.toSeconds(), TimeUnit.SECONDS);
         assertThat(error).isNotNull();
         assertThat(error.getPayload()).hasRootCauseMessage("no 1");
         assertThat(text(error.getOriginalMessage())).isEqualTo("1");
         assertThat(List.of(next(), next())).containsExactly("1", "1");
-        nats.deadLettered("dead.>").awaitCount(1);
-        nats.awaitIdle();
+        nats.deadLettered("dead.>").awaitCount(1, LIMIT);
+        nats.awaitIdle(LIMIT);
         assertThat(errors).isEmpty();
     }
 
@@ -171,7 +175,7 @@ class RedeliveryTest {
         fixture.send("limited").send(message("1"));
 
         // then
-        assertThat(errors.poll(10, TimeUnit.SECONDS)).isNotNull();
+        assertThat(errors.poll(LIMIT.toSeconds(), TimeUnit.SECONDS)).isNotNull();
         assertThat(handled).containsExactly("1", "1");
     }
 
@@ -189,7 +193,7 @@ class RedeliveryTest {
         // then
         assertThat(BinderFixture.next(letters)).isEqualTo("1");
         nats.deadLettered("letters.terminal").hasCount(1);
-        nats.awaitIdle();
+        nats.awaitIdle(LIMIT);
         assertThat(next()).isEqualTo("1");
         assertThat(handled).isEmpty();
     }
@@ -214,7 +218,7 @@ class RedeliveryTest {
 
         // then
         assertThat(List.of(next(), next())).containsExactly("1", "1");
-        nats.awaitIdle();
+        nats.awaitIdle(LIMIT);
     }
 
     @Test
@@ -251,8 +255,10 @@ class RedeliveryTest {
         fixture.send("own").send(message("1"));
 
         // then: on the spot, so that the server has delivered the message once
-        DeadLetter letter =
-                nats.deadLettered("dead.own.>").awaitCount(1).deadLetters().get(0);
+        DeadLetter letter = nats.deadLettered("dead.own.>")
+                .awaitCount(1, LIMIT)
+                .deadLetters()
+                .get(0);
         assertThat(letter.deliveries()).isEqualTo(1);
         assertThat(letter.causeMessage()).isEqualTo("no 1");
         assertThat(handled).containsExactly("1", "1");
@@ -273,7 +279,7 @@ class RedeliveryTest {
         for (int i = 0; i < 5; i++) {
             output.send(message(Integer.toString(i)));
         }
-        first.await(10, TimeUnit.SECONDS);
+        first.await(LIMIT.toSeconds(), TimeUnit.SECONDS);
 
         // when
         Thread unbinding = new Thread(binding::unbind);
@@ -289,7 +295,7 @@ class RedeliveryTest {
 
     private static void awaitQuietly(CountDownLatch latch) {
         try {
-            latch.await(10, TimeUnit.SECONDS);
+            latch.await(LIMIT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

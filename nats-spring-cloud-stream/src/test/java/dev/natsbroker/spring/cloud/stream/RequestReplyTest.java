@@ -16,6 +16,7 @@ import org.springframework.cloud.stream.binder.BinderHeaders;
 import org.springframework.context.annotation.Bean;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.support.MessageBuilder;
+import org.springframework.test.context.ContextConfiguration;
 
 /** An application on core NATS whose functions reply to callers. */
 @EmbeddedNats(jetStream = JetStreamStore.NONE)
@@ -26,6 +27,7 @@ import org.springframework.messaging.support.MessageBuilder;
             "spring.cloud.stream.bindings.quote-in-0.destination=quotes.*",
             "logging.level.root=warn"
         })
+@ContextConfiguration(initializers = Wait.Timeouts.class)
 class RequestReplyTest {
     @SpringBootConfiguration(proxyBeanMethods = false)
     @EnableAutoConfiguration

@@ -1,8 +1,9 @@
 package dev.natsbroker.spring.cloud.stream;
 
+import static dev.natsbroker.spring.cloud.stream.Wait.LIMIT;
+import static dev.natsbroker.spring.cloud.stream.Wait.await;
 import static io.micrometer.observation.tck.TestObservationRegistryAssert.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.test.EmbeddedNats;
 import dev.natsbroker.test.NatsAssertions;
@@ -15,6 +16,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.cloud.stream.function.StreamBridge;
 import org.springframework.context.annotation.Bean;
+import org.springframework.test.context.ContextConfiguration;
 
 /** Binders with an environment, and so a connection, of their own. */
 @EmbeddedNats
@@ -33,6 +35,7 @@ import org.springframework.context.annotation.Bean;
             "spring.cloud.stream.bindings.relay-out-0.binder=west",
             "logging.level.root=warn"
         })
+@ContextConfiguration(initializers = Wait.Timeouts.class)
 class SeveralBindersTest {
     @SpringBootConfiguration(proxyBeanMethods = false)
     @EnableAutoConfiguration
@@ -54,7 +57,7 @@ class SeveralBindersTest {
         bridge.send("from.east", "hello");
 
         // then
-        assertThat(nats.published("from.east").awaitAtLeast(1).messages())
+        assertThat(nats.published("from.east").awaitAtLeast(1, LIMIT).messages())
                 .allSatisfy(message -> assertThat(message.client()).isEqualTo("east"));
         await().untilAsserted(() -> nats.published("to.west").payloads().contains("hello!"));
         assertThat(nats.published("to.west").messages())

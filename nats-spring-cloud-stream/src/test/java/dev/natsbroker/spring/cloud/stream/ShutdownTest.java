@@ -2,6 +2,7 @@ package dev.natsbroker.spring.cloud.stream;
 
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.message;
 import static dev.natsbroker.spring.cloud.stream.BinderFixture.next;
+import static dev.natsbroker.spring.cloud.stream.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.NatsBroker;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringBootConfiguration;
@@ -24,6 +26,7 @@ import org.springframework.integration.channel.QueueChannel;
 
 /** An application that ends while it works. */
 @EmbeddedNats
+@Tag("full")
 class ShutdownTest {
     private static final int MESSAGES = 500;
 
@@ -44,7 +47,9 @@ class ShutdownTest {
     private static ConfigurableApplicationContext start(NatsBroker broker, boolean async) {
         return new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
+                .initializers(new Wait.Timeouts())
                 .properties(
+                        "spring.cloud.stream.nats.default.consumer.ack-wait=1h",
                         "nats.servers=" + broker.clientUri(),
                         "spring.cloud.stream.nats.binder.stream.storage=memory",
                         "spring.cloud.stream.bindings.relay-in-0.destination=in-" + async,
@@ -67,7 +72,7 @@ class ShutdownTest {
             for (int i = 0; i < MESSAGES; i++) {
                 output.send(message(Integer.toString(i)));
             }
-            first.getBean(Application.class).some.await(10, TimeUnit.SECONDS);
+            first.getBean(Application.class).some.await(LIMIT.toSeconds(), TimeUnit.SECONDS);
 
             // when
             first.close();

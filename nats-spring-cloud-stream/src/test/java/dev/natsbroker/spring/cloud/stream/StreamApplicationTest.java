@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.cloud.stream;
 
+import static dev.natsbroker.spring.cloud.stream.Wait.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
@@ -31,6 +32,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.support.ErrorMessage;
 import org.springframework.messaging.support.MessageBuilder;
+import org.springframework.test.context.ContextConfiguration;
 import org.springframework.util.MimeTypeUtils;
 import reactor.core.publisher.Flux;
 
@@ -49,7 +51,7 @@ import reactor.core.publisher.Flux;
             "spring.cloud.stream.bindings.batch-in-0.destination=batches",
             "spring.cloud.stream.bindings.batch-in-0.consumer.batch-mode=true",
             "spring.cloud.stream.nats.bindings.batch-in-0.consumer.batch-size=5",
-            "spring.cloud.stream.nats.bindings.batch-in-0.consumer.batch-wait=5s",
+            "spring.cloud.stream.nats.bindings.batch-in-0.consumer.batch-wait=1h",
             "spring.cloud.stream.bindings.texts-in-0.destination=texts.plain",
             "spring.cloud.stream.bindings.texts-in-0.consumer.batch-mode=true",
             "spring.cloud.stream.bindings.flux-in-0.destination=flux.in",
@@ -67,6 +69,7 @@ import reactor.core.publisher.Flux;
             "spring.cloud.stream.nats.default.consumer.auto-bind-dlq=true",
             "logging.level.root=warn"
         })
+@ContextConfiguration(initializers = Wait.Timeouts.class)
 class StreamApplicationTest {
     @Autowired
     private StreamBridge bridge;
@@ -142,14 +145,14 @@ class StreamApplicationTest {
     }
 
     private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
-        T next = queue.poll(10, TimeUnit.SECONDS);
+        T next = queue.poll(LIMIT.toSeconds(), TimeUnit.SECONDS);
         assertThat(next).isNotNull();
         return next;
     }
 
     @Test
     void shouldRunASupplier() {
-        nats.published("ticks").awaitAtLeast(2).payloads().contains("tick");
+        nats.published("ticks").awaitAtLeast(2, LIMIT).payloads().contains("tick");
     }
 
     @Test
@@ -158,7 +161,7 @@ class StreamApplicationTest {
         bridge.send("words.in", new Word("tea", 1));
 
         // then
-        nats.published("words.out").awaitCount(1).payloads().containsExactly("{\"text\":\"TEA\",\"count\":2}");
+        nats.published("words.out").awaitCount(1, LIMIT).payloads().containsExactly("{\"text\":\"TEA\",\"count\":2}");
         String printed = next(application.printed);
         while (printed.equals("tick")) {
             printed = next(application.printed);
@@ -205,7 +208,7 @@ class StreamApplicationTest {
 
         // then
         nats.published("partitions.*")
-                .awaitCount(3)
+                .awaitCount(3, LIMIT)
                 .subjects()
                 .containsExactly("partitions.0", "partitions.1", "partitions.2");
         assertThat(List.of(next(application.parts), next(application.parts))).containsExactlyInAnyOrder("to 0", "to 2");
@@ -218,7 +221,7 @@ class StreamApplicationTest {
         bridge.send("flux.in", "a");
 
         // then
-        nats.published("flux.out").awaitCount(1).payloads().containsExactly("a!");
+        nats.published("flux.out").awaitCount(1, LIMIT).payloads().containsExactly("a!");
     }
 
     @Test
