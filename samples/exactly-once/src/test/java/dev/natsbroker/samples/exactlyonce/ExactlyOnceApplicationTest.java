@@ -1,24 +1,31 @@
 package dev.natsbroker.samples.exactlyonce;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.test.EmbeddedNats;
 import dev.natsbroker.test.NatsAssertions;
 import dev.natsbroker.test.NatsFault;
 import dev.natsbroker.test.NatsFaults;
+import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.PublishAck;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 
 @SpringBootTest(properties = {"ledger.ack-wait=1s", "ledger.confirm-timeout=200ms"})
 @EmbeddedNats
+@Tag("full")
 class ExactlyOnceApplicationTest {
+    /** Catches a hang, and leaves a busy machine all the time that it needs. */
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
     @Autowired
     Till till;
 
@@ -44,7 +51,7 @@ class ExactlyOnceApplicationTest {
             assertThat(fault.hits()).isOne();
         }
 
-        nats.published("payments.received").hasCount(2);
+        nats.published("payments.received").awaitAtLeast(2, LIMIT); // more if a confirmation is late
         assertThat(ack.isDuplicate()).isTrue();
         assertThat(bookings()).extracting(Booking::paymentId).containsExactly("confirmation-lost");
     }
@@ -54,7 +61,8 @@ class ExactlyOnceApplicationTest {
     void shouldKeepOneBookingThoughItsPaymentComesTwice() {
         try (NatsFault fault = faults.loseAcks("PAYMENTS", "ledger", 3)) {
             till.publish(payment("acknowledgements-lost"));
-            nats.published("bookings.made").awaitCount(2);
+            awaitLedger();
+            nats.published("bookings.made").awaitAtLeast(2, LIMIT);
             assertThat(fault.hits()).isEqualTo(3);
         }
 
@@ -65,9 +73,19 @@ class ExactlyOnceApplicationTest {
         return new Payment(id, "account-1", BigDecimal.ONE);
     }
 
+    /** Waits until every payment is booked and acknowledged, so that no further booking can come. */
+    private void awaitLedger() {
+        await().atMost(LIMIT).until(() -> {
+            ConsumerInfo ledger = jetStream.execute(
+                    connection -> connection.jetStreamManagement().getConsumerInfo("PAYMENTS", "ledger"));
+            return ledger.getNumPending() == 0 && ledger.getNumAckPending() == 0;
+        });
+    }
+
     /** The bookings that are in the stream and have not been read. */
     private List<Booking> bookings() {
-        return jetStream.fetch("BOOKINGS", "report", 10, Duration.ofSeconds(1), Booking.class).stream()
+        awaitLedger();
+        return jetStream.fetch("BOOKINGS", "report", 10, Duration.ZERO, Booking.class).stream()
                 .map(message -> {
                     message.ack();
                     return message.getPayload();

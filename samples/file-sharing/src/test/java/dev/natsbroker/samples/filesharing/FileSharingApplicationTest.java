@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import dev.natsbroker.test.EmbeddedNats;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -16,7 +18,11 @@ import org.springframework.core.io.Resource;
 
 @SpringBootTest(properties = "downloads=target/downloads")
 @EmbeddedNats
+@Tag("full")
 class FileSharingApplicationTest {
+    /** Catches a hang, and leaves a busy machine all the time that it needs. */
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
     @Autowired
     SharedFiles files;
 
@@ -40,7 +46,7 @@ class FileSharingApplicationTest {
     void shouldTellOfNewFiles() {
         files.upload("news.txt", text("Something has happened"));
 
-        await().untilAsserted(() -> assertThat(newFiles.seen()).contains("news.txt"));
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(newFiles.seen()).contains("news.txt"));
     }
 
     @Test

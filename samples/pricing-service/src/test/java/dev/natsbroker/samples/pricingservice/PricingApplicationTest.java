@@ -10,13 +10,18 @@ import dev.natsbroker.test.EmbeddedNats;
 import io.nats.service.Discovery;
 import java.math.BigDecimal;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 
 @SpringBootTest
 @EmbeddedNats
+@Tag("full")
 class PricingApplicationTest {
+    /** Catches a hang, and leaves a busy machine all the time that it needs. */
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
     @Autowired
     Pricing pricing;
 
@@ -41,15 +46,14 @@ class PricingApplicationTest {
 
     @Test
     void shouldAnswerClientsThatKnowNothingOfJava() {
-        var reply = nats.execute(
-                connection -> connection.request("pricing.quote.tea", "2".getBytes(UTF_8), Duration.ofSeconds(2)));
+        var reply = nats.execute(connection -> connection.request("pricing.quote.tea", "2".getBytes(UTF_8), LIMIT));
 
         assertThat(new String(reply.getData(), UTF_8)).isEqualTo("{\"product\":\"tea\",\"quantity\":2,\"total\":9.00}");
     }
 
     @Test
     void shouldBeDiscovered() {
-        var services = nats.execute(connection -> new Discovery(connection, 2_000, 1).info());
+        var services = nats.execute(connection -> new Discovery(connection, LIMIT.toMillis(), 1).info());
 
         assertThat(services).singleElement().satisfies(service -> {
             assertThat(service.getName()).isEqualTo("pricing");

@@ -8,6 +8,7 @@ import dev.natsbroker.test.NatsTestClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -15,6 +16,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 /** In virtual time: half an hour passes when the test says so. */
 @SpringBootTest(properties = "session.time-to-live=30m")
 @EmbeddedNats(virtualTime = true)
+@Tag("full")
 class SessionStoreApplicationTest {
     @Autowired
     SessionStore store;
