@@ -8,7 +8,7 @@ import dev.natsbroker.broker.config.WeightedDestination;
 import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.subject.MappingTable;
 import java.util.List;
-import java.util.random.RandomGenerator;
+import java.util.SplittableRandom;
 
 /** The options of the server: flags over the configuration file over what Spring's properties say. Read again at a reload. */
 final class OptionsSource {
@@ -39,7 +39,7 @@ final class OptionsSource {
     }
 
     private static void checkMapping(String source, List<WeightedDestination> destinations) {
-        MappingTable.Builder table = MappingTable.builder(RandomGenerator.getDefault());
+        MappingTable.Builder table = MappingTable.builder(new SplittableRandom());
         destinations.forEach(to -> table.add(source, to.destination(), to.weightPercent(), to.cluster()));
         table.build();
     }

@@ -19,8 +19,6 @@ import io.nats.client.Connection;
 import io.nats.client.impl.ErrorListenerConsoleImpl;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
-import java.util.random.RandomGenerator;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,12 +48,6 @@ import org.springframework.javapoet.ClassName;
 /** Runs Spring's ahead-of-time processing on an application, compiles what it generates, and runs that. */
 @Tag("full")
 class NatsAotTest {
-    /** JDK 17 looks for its generators once, by the thread's class loader, and the forked loader of the test finds none. */
-    @BeforeAll
-    static void loadRandomGenerators() {
-        assertThat(RandomGenerator.getDefault()).isNotNull();
-    }
-
     private static TestPropertyValues properties(NatsBroker broker) {
         return TestPropertyValues.of(ClientFixture.properties(broker))
                 .and(

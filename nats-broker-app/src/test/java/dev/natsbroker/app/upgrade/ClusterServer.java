@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
 
 /** One server of a cluster as a child process, of the last release or of this version. Thread-safe. */
 final class ClusterServer implements AutoCloseable {
@@ -109,17 +109,13 @@ final class ClusterServer implements AutoCloseable {
 
     /** The result of the first call that throws no {@link IOException}. */
     static <T> T eventually(Callable<T> call) throws Exception {
-        long end = System.nanoTime() + TIMEOUT.toNanos();
-        while (true) {
-            try {
-                return call.call();
-            } catch (IOException e) {
-                if (System.nanoTime() - end > 0) {
-                    throw e;
-                }
-                LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-            }
-        }
+        return Awaitility.await()
+                .atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(50))
+                .pollInSameThread()
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(call, result -> true);
     }
 
     @Override

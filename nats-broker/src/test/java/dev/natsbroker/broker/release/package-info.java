@@ -3,4 +3,3 @@
 package dev.natsbroker.broker.release;
 
 import org.jspecify.annotations.NullMarked;
-

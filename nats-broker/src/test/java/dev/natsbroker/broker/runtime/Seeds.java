@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.runtime;
 
-import java.util.random.RandomGenerator;
+import java.util.SplittableRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
@@ -32,7 +32,7 @@ public final class Seeds {
 
     static LongStream parse(String wanted) {
         if (wanted.equals("random")) {
-            return LongStream.of(RandomGenerator.getDefault().nextLong(1_000_000_000));
+            return LongStream.of(new SplittableRandom().nextLong(1_000_000_000));
         }
         Matcher range = Pattern.compile("(-?\\d{1,18})(?:\\.\\.(-?\\d{1,18}))?").matcher(wanted);
         if (range.matches()) {

@@ -111,18 +111,22 @@ final class OpenBucket {
 
     /** At least as long as the client library waits for one answer. */
     private Duration patience() {
+        Duration timeout = requestTimeout();
+        return timeout.compareTo(ELECTION_PATIENCE) > 0 ? timeout : ELECTION_PATIENCE;
+    }
+
+    private Duration requestTimeout() {
         JetStreamOptions options = target.options();
-        Duration timeout = Objects.requireNonNullElse(
+        return Objects.requireNonNullElse(
                 options == null ? null : options.getRequestTimeout(),
                 connection().getOptions().getConnectionTimeout());
-        return timeout.compareTo(ELECTION_PATIENCE) > 0 ? timeout : ELECTION_PATIENCE;
     }
 
     /** Writes a value; the client library has no update with a time to live. */
     long write(String key, byte[] value, long expectedRevision, @Nullable Duration timeToLive)
             throws IOException, JetStreamApiException {
         requireSize(key, value);
-        PublishOptions.Builder options = PublishOptions.builder();
+        PublishOptions.Builder options = PublishOptions.builder().streamTimeout(requestTimeout());
         if (expectedRevision != ANY_REVISION) {
             options.expectedLastSubjectSequence(expectedRevision);
         }

@@ -13,6 +13,8 @@ import dev.natsbroker.spring.bucket.InvalidNameException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.support.converter.JacksonConverter;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
+import io.nats.client.Connection;
+import io.nats.client.KeyValueOptions;
 import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.KeyValueOperation;
 import io.nats.client.api.StorageType;
@@ -24,6 +26,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -348,6 +351,27 @@ class KeyValueTemplateTest {
                 .hasMessageContaining("history");
         assertThatThrownBy(() -> template.bucket("ttl", String.class).create("a", "a", Duration.ofMillis(5)))
                 .hasMessageContaining("PT1S");
+    }
+
+    /** Without a timeout of its own, a publish of the client library waits 2 seconds. */
+    @Test
+    @Tag("full")
+    void shouldWaitForAWriteAsLongAsForARequest() throws Exception {
+        Duration timeout = Duration.ofSeconds(4);
+        KeyValueOptions options =
+                KeyValueOptions.builder().jsRequestTimeout(timeout).build();
+        template.createOrUpdate(bucket("silent").build());
+        KeyValueBucket<String> silent = new KeyValueTemplate(connections, json(), new FixedBackOff(0, 0), options)
+                .bucket("silent", String.class);
+        silent.put("a", "stored");
+        Connection other = nats.connect();
+        other.subscribe("$KV.silent.>");
+        other.keyValueManagement().delete("silent");
+        long start = System.nanoTime();
+
+        assertThatThrownBy(() -> silent.put("a", "unanswered")).isInstanceOf(NatsException.class);
+
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(3));
     }
 
     @Test

@@ -14,8 +14,8 @@ import dev.natsbroker.broker.runtime.ProcessMemory;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
-import java.util.random.RandomGeneratorFactory;
 
 /**
  * Makes lanes with their intakes.
@@ -59,7 +59,8 @@ public record LaneFactory(
         List<LaneResources> lanes = new ArrayList<>();
         for (int i = 0; i < publishers.size(); i++) {
             Lane lane = options.lanes() > 0 ? lane("nats-js-" + i) : hosted("nats-js-" + i, hosts.get(i));
-            RandomGenerator own = RandomGeneratorFactory.of("L64X128MixRandom").create(random.nextLong());
+            // Java 17 finds generators by name through the thread's class loader, and not with every loader.
+            RandomGenerator own = new SplittableRandom(random.nextLong());
             StreamServices shared = new StreamServices(lane, intake(lane), commitsOf(lane), clock, own, log);
             LaneLog local = new LaneLog(i, shared.withCommits(commitsOf(lane)), log);
             lanes.add(new LaneResources(i, shared, local, publishers.get(i)));
