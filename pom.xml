@@ -413,6 +413,8 @@
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
             <detectJavaApiLink>false</detectJavaApiLink>
+            <!-- An Automatic-Module-Name alone would make it document a module that reads no other. -->
+            <legacyMode>true</legacyMode>
           </configuration>
           <executions>
             <execution>

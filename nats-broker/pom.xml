@@ -12,8 +12,6 @@
 
   <properties>
     <module.name>dev.natsbroker.broker</module.name>
-    <!-- The server is tested with the compilers that it runs with. -->
-    <test.jit>-XX:+TieredCompilation</test.jit>
   </properties>
 
   <dependencies>
@@ -190,4 +188,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>full</id>
+      <properties>
+        <!-- The server is tested with the compilers that it runs with. -->
+        <test.jit>-XX:+TieredCompilation</test.jit>
+      </properties>
+    </profile>
+  </profiles>
 </project>

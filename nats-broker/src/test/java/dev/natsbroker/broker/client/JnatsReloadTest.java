@@ -9,9 +9,12 @@ import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
+import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,7 +61,7 @@ class JnatsReloadTest {
                             .subjects("s")
                             .storageType(StorageType.File)
                             .build());
-            client.jetStream().publish("s", "1".getBytes(java.nio.charset.StandardCharsets.UTF_8));
+            client.jetStream().publish("s", "1".getBytes(StandardCharsets.UTF_8));
         }
     }
 
@@ -66,7 +69,7 @@ class JnatsReloadTest {
             throws IOException, JetStreamApiException, InterruptedException {
         try (Connection client = connect(broker)) {
             assertThat(client.jetStream()
-                            .publish("s", "2".getBytes(java.nio.charset.StandardCharsets.UTF_8))
+                            .publish("s", "2".getBytes(StandardCharsets.UTF_8))
                             .getSeqno())
                     .isEqualTo(2);
             assertThat(client.jetStreamManagement()
@@ -84,7 +87,13 @@ class JnatsReloadTest {
             makeStream(broker);
 
             reload(broker, "");
-            assertThatThrownBy(() -> connect(broker).close()).isInstanceOf(Exception.class);
+            assertThat(broker.view().accounts().find("A")).isNull();
+            // The client waits out its timeout after a refusal.
+            Options refused = Brokers.options(broker)
+                    .userInfo("a", "a")
+                    .connectionTimeout(Duration.ofMillis(250))
+                    .build();
+            assertThatThrownBy(() -> Nats.connect(refused).close()).isInstanceOf(IOException.class);
             reload(broker, WITH);
 
             requireStream(broker);
