@@ -112,6 +112,8 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
           <configuration>
+            <!-- Where the internal types are that the documented ones use; the plugin's legacy mode names no source path. -->
+            <additionalOptions>-sourcepath '${project.build.sourceDirectory}'</additionalOptions>
             <!-- The same as for japicmp. -->
             <sourceFileIncludes>
               <sourceFileInclude>dev/natsbroker/broker/*.java</sourceFileInclude>
