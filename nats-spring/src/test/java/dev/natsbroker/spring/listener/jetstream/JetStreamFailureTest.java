@@ -158,7 +158,7 @@ class JetStreamFailureTest {
         // then
         fixture.awaitAllAcknowledged(1);
         assertThat(calls).hasValue(2);
-        assertThat(container.getJetStreamState().terminated()).isEqualTo(1);
+        await().until(() -> container.getJetStreamState().terminated() == 1);
         assertThat(container.getJetStreamState().deadLettered()).isZero();
     }
 
@@ -286,8 +286,8 @@ class JetStreamFailureTest {
 
         // then
         await().until(() -> calls.get() >= 3);
-        assertThat(container.getJetStreamState().terminated()).isEqualTo(1);
-        assertThat(container.getJetStreamState().nacked()).isGreaterThanOrEqualTo(1);
+        await().until(() -> container.getJetStreamState().terminated() == 1);
+        await().until(() -> container.getJetStreamState().nacked() >= 1);
     }
 
     @Test
@@ -401,9 +401,9 @@ class JetStreamFailureTest {
         // then
         fixture.awaitAllAcknowledged(5);
         assertThat(handled).containsExactlyInAnyOrder("0", "1", "2", "2", "3", "4", "4");
-        assertThat(container.getJetStreamState().acked()).isEqualTo(4);
-        assertThat(container.getJetStreamState().nacked()).isEqualTo(2);
-        assertThat(container.getJetStreamState().terminated()).isEqualTo(1);
+        await().until(() -> container.getJetStreamState().acked() == 4);
+        await().until(() -> container.getJetStreamState().nacked() == 2);
+        await().until(() -> container.getJetStreamState().terminated() == 1);
     }
 
     @Test
