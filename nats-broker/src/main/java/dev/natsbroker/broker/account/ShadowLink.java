@@ -34,7 +34,7 @@ public record ShadowLink(LinkSink link, StreamImport imported) implements LinkSi
         int length = message.subjectLength();
         mapSubject(message, batch);
         try {
-            return link.servesQueue(message, queue, batch);
+            return link.obstacleTo(message) == null && link.servesQueue(message, queue, batch);
         } finally {
             message.reroute(subject, offset, length);
         }

@@ -64,7 +64,7 @@ public final class GatewayReplies {
 
     /** Takes the names away from the subject of a reply that has arrived in its cluster. */
     public static void arrive(Message reply) {
-        reply.subject(
+        reply.reroute(
                 reply.subjectBuffer(), reply.subjectOffset() + PREFIX_LENGTH, reply.subjectLength() - PREFIX_LENGTH);
     }
 

@@ -5,8 +5,6 @@ import dev.natsbroker.broker.link.Staging;
 import dev.natsbroker.broker.message.Digits;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.QueueNames;
-import dev.natsbroker.broker.subject.Subjects;
-import java.nio.charset.StandardCharsets;
 
 /**
  * Messages in the form in which other servers get them; the grammar is that of {@link dev.natsbroker.broker.protocol.PeerMessage}. One object
@@ -20,7 +18,6 @@ public final class PeerMessages {
     private static final int LMSG = 'L' << 24 | 'M' << 16 | 'S' << 8 | 'G';
     private static final int HMSG = 'H' << 24 | 'M' << 16 | 'S' << 8 | 'G';
     private static final int VERB_LENGTH = 5;
-    private static final byte[] ACK = "$JS.ACK.".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] NOTHING = {};
 
     /** The verb of messages without headers, its first letter in the highest byte. */
@@ -72,7 +69,7 @@ public final class PeerMessages {
         boolean isAsIs = queues.count() == 0
                 && replyPrefix.length == 0
                 && !isOfLeafOnRoute
-                && !(message.isShownAsAnother() && isAck(message));
+                && !(message.isShownAsAnother() && message.awaitsAck());
         if (isAsIs) {
             int subjectLength = message.subjectLength();
             int tailLength = message.tailLength();
@@ -106,7 +103,7 @@ public final class PeerMessages {
     private void appendInParts(Staging target, Message message, QueueNames queues, int headers) {
         boolean showsHeaders = headers > 0 || isOfLeafOnRoute;
         int body = message.bodyLength() - (message.headersLength() - headers);
-        boolean carriesSubject = message.isShownAsAnother() && isAck(message);
+        boolean carriesSubject = message.isShownAsAnother() && message.awaitsAck();
         int reply = replyLength(message, carriesSubject);
         int length = VERB_LENGTH
                 + fields.length
@@ -166,10 +163,5 @@ public final class PeerMessages {
             length += queues.name(i).length + 1;
         }
         return length;
-    }
-
-    private static boolean isAck(Message message) {
-        return message.replyLength() > ACK.length
-                && Subjects.equal(ACK, 0, message.buffer(), message.replyOffset(), ACK.length);
     }
 }

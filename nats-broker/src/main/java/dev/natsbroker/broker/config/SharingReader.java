@@ -53,7 +53,7 @@ final class SharingReader {
         if (read.kind() != SharedKind.SERVICE) {
             return;
         }
-        ImportOptions before = services.putIfAbsent(read.localSubject(), read);
+        ImportOptions before = services.putIfAbsent(read.account() + ' ' + read.localSubject(), read);
         if (before != null) {
             throw element.error("Duplicate service import subject " + GoFormat.quote(read.localSubject())
                     + ", previously used in import for account " + GoFormat.quote(before.account()) + ", subject "

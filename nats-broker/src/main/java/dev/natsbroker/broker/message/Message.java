@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.message;
 
+import dev.natsbroker.broker.subject.Subjects;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The tail is what every receiver gets unchanged after {@code MSG subject sid }, so a delivery copies it in one piece.
  */
 public final class Message {
+    private static final byte[] ACK = "$JS.ACK.".getBytes(StandardCharsets.US_ASCII);
+
     private byte[] buffer = new byte[0];
     private byte[] subjectBuffer = buffer;
     private int subjectOffset;
@@ -158,6 +162,11 @@ public final class Message {
     /** Whether the publisher asked for a reply. */
     public boolean hasReply() {
         return replyLength > 0;
+    }
+
+    /** Whether the reply subject is that of a consumer's acknowledgements. */
+    public boolean awaitsAck() {
+        return replyLength > ACK.length && Subjects.equal(ACK, 0, buffer, replyOffset, ACK.length);
     }
 
     /** Where headers and payload start. */

@@ -22,6 +22,11 @@ public interface MessageSink {
         return !isObserver();
     }
 
+    /** Whether it takes requests to a service of another account. */
+    default boolean isServiceImport() {
+        return false;
+    }
+
     /** Whether it only looks on: it takes nothing, and nobody counts it as somebody who listens. */
     default boolean isObserver() {
         return false;

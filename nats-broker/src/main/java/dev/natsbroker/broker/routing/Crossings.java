@@ -26,6 +26,9 @@ final class Crossings {
         /** The account in which the request was first published; null for a response. */
         @Nullable
         String firstAccount;
+        /** The reply subject with which it was first published, if that is of a fast batch. */
+        @Nullable
+        String batchReply;
         /** The account that it goes to. */
         String account = "";
 
@@ -54,6 +57,7 @@ final class Crossings {
         Crossing next = crossings.get(depth++);
         next.account = account;
         next.firstAccount = null;
+        next.batchReply = null;
         return next;
     }
 

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * everything that is known of the client if the import says {@code share}.
  */
 public final class RequestInfo {
+    private static final String NAME = "Nats-Request-Info";
+
     private final String server;
     private final Supplier<@Nullable String> cluster;
     private final boolean share;
@@ -63,10 +65,20 @@ public final class RequestInfo {
                 || !known.account.equals(account)
                 || !Objects.equals(known.service, service)) {
             String value = origin == null ? ofAccount(account, service) : json(origin, service);
-            known = new Written(this, origin, account, roundTrip, service, new HeaderEdit("Nats-Request-Info", value));
+            known = new Written(this, origin, account, roundTrip, service, new HeaderEdit(NAME, value));
             recent.written[slot] = known;
         }
         return known.header;
+    }
+
+    /** The same with the reply subject that the import replaces: a stream reads a fast batch from it. */
+    HeaderEdit headerWithReply(
+            @Nullable MessageOrigin origin, String firstAccount, @Nullable String service, String reply) {
+        StringBuilder json =
+                new StringBuilder(origin == null ? ofAccount(firstAccount, service) : json(origin, service));
+        json.setLength(json.length() - 1);
+        appendIfGiven(json, "reply", reply);
+        return new HeaderEdit(NAME, json.append('}').toString());
     }
 
     private static String ofAccount(String account, @Nullable String service) {

@@ -59,8 +59,8 @@ public final class Router {
         return time;
     }
 
-    /** Chance, for this thread. */
-    RandomGenerator random() {
+    /** The source of randomness of this thread. */
+    public RandomGenerator random() {
         return random;
     }
 

@@ -3,14 +3,17 @@ package dev.natsbroker.broker.routing;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.message.FastBatchSubject;
 import dev.natsbroker.broker.message.HeaderEdit;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageOrigin;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.subject.MappingTable;
 import dev.natsbroker.broker.subject.SubjectPairing;
 import dev.natsbroker.broker.trace.Trace;
 import dev.natsbroker.broker.trace.TraceHeaders;
+import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -60,35 +63,51 @@ public final class ServiceImport implements AccountBridge {
     }
 
     @Override
+    public boolean isServiceImport() {
+        return true;
+    }
+
+    @Override
     public int cross(Message request, MessageSource source, Router router, @Nullable Trace trace) {
         Crossings crossings = router.crossings();
         boolean isOfOtherServer = source.kind() == ConnectionKind.ROUTE || source.kind() == ConnectionKind.GATEWAY;
         if (isOfOtherServer || !crossings.mayBegin()) {
             return 0; // the server that the requester is connected to has done it
         }
-        return trace == null ? send(request, router, null) : sendTraced(request, router, trace);
+        byte[] subject = router.batch().subjectSpace(subjects.roomFor(request.subjectLength()));
+        int length = subjects.map(request.subjectBuffer(), request.subjectOffset(), request.subjectLength(), subject);
+        // A request enters the account of the service as if a client had published it there.
+        MappingTable mappings = exporter.mappings();
+        byte[] mapped = mappings == null ? MappingTable.UNCHANGED : mappings.map(subject, 0, length);
+        if (mapped == null) {
+            return 0;
+        }
+        if (mapped != MappingTable.UNCHANGED) {
+            subject = mapped;
+            length = mapped.length;
+        }
+        return trace == null
+                ? send(request, subject, length, router, null)
+                : sendTraced(request, Arrays.copyOf(subject, length), router, trace);
     }
 
-    private int sendTraced(Message request, Router router, Trace trace) {
-        trace.imported(
-                exporter.name(),
-                request,
-                subjects.map(request.subjectBuffer(), request.subjectOffset(), request.subjectLength()));
+    private int sendTraced(Message request, byte[] subject, Router router, Trace trace) {
+        trace.imported(exporter.name(), request, subject);
         byte[] destination = Objects.requireNonNullElse(TraceHeaders.destination(request), trace.destination());
         if (!terms.allowsTrace() || !TraceHeaders.isUsable(destination)) {
-            return trace.isOnly() ? 0 : send(TracedDelivery.disabled(request), router, null);
+            return trace.isOnly() ? 0 : send(TracedDelivery.disabled(request), subject, subject.length, router, null);
         }
         // Other servers report in the account of the service; their reports come back as responses do.
         HeaderEdit wayBack =
                 new HeaderEdit(TraceHeaders.DESTINATION, responses.expectReports(destination, importer, router));
         Message onward = wayBack.copy(request, new OutboundMessage());
-        return send(trace.isOnly() ? onward : TraceHeaders.delivering(onward), router, trace);
+        return send(trace.isOnly() ? onward : TraceHeaders.delivering(onward), subject, subject.length, router, trace);
     }
 
-    private int send(Message request, Router router, @Nullable Trace trace) {
+    private int send(Message request, byte[] subject, int length, Router router, @Nullable Trace trace) {
         Crossings crossings = router.crossings();
         Crossings.@Nullable Crossing before = crossings.isUnderWay() ? crossings.current() : null;
-        boolean isAnswered = request.hasReply() && (trace == null || !trace.isOnly());
+        boolean isAnswered = request.hasReply() && !isDelivery(request) && (trace == null || !trace.isOnly());
 
         ServiceLatency.@Nullable Measurement measurement =
                 !isAnswered || latency == null ? null : latency.begin(request, info.json(request.origin(), null));
@@ -96,6 +115,7 @@ public final class ServiceImport implements AccountBridge {
                 isAnswered ? responses.expect(request, importer, terms, measurement, router) : OpenRequests.NONE;
         Crossings.Crossing crossing = crossings.begin(exporter.name());
         try {
+            crossing.message.to(subject, 0, length);
             write(request, before, expected, crossing, router.batch());
             if (measurement != null) {
                 measurement.handedOver();
@@ -120,10 +140,11 @@ public final class ServiceImport implements AccountBridge {
             long expected,
             Crossings.Crossing crossing,
             DeliveryBatch batch) {
-        byte[] subject = batch.subjectSpace(subjects.roomFor(request.subjectLength()));
-        int length = subjects.map(request.subjectBuffer(), request.subjectOffset(), request.subjectLength(), subject);
-        OutboundMessage message = crossing.message.to(subject, 0, length);
-        if (expected != OpenRequests.NONE) {
+        OutboundMessage message = crossing.message;
+        if (isDelivery(request)) {
+            message.shownAs(request.shownBuffer(), request.shownOffset(), request.shownLength())
+                    .reply(request.buffer(), request.replyOffset(), request.replyLength());
+        } else if (expected != OpenRequests.NONE) {
             byte[] reply = responses.subjectOf(expected, batch.subjectSpace(ServiceResponses.SUBJECT_LENGTH));
             message.reply(reply, 0, ServiceResponses.SUBJECT_LENGTH);
         }
@@ -133,7 +154,18 @@ public final class ServiceImport implements AccountBridge {
         // The service acts for the account that imports it, so that is named if the requester is of another.
         boolean isPassedOn =
                 before != null || (origin != null && !origin.account().equals(importer.name()));
-        info.header(origin, first, isPassedOn ? importer.name() : null, crossing.requesters)
-                .copyBody(request, message);
+        String service = isPassedOn ? importer.name() : null;
+        String batchReply =
+                before == null || before.batchReply == null ? FastBatchSubject.of(request) : before.batchReply;
+        crossing.batchReply = batchReply;
+        HeaderEdit header = batchReply == null
+                ? info.header(origin, first, service, crossing.requesters)
+                : info.headerWithReply(origin, first, service, batchReply);
+        header.copyBody(request, message);
+    }
+
+    /** What a consumer delivers keeps its subject and its reply subject, from which clients read its sequences. */
+    private static boolean isDelivery(Message request) {
+        return request.isShownAsAnother() && request.awaitsAck();
     }
 }

@@ -106,9 +106,9 @@ final class GatewayLink implements LinkedSink {
             byte[] buffer = message.subjectBuffer();
             int offset = message.subjectOffset();
             int length = message.subjectLength();
-            message.subject(reply, 0, reply.length);
+            message.reroute(reply, 0, reply.length);
             append(messages, target, message, queues);
-            message.subject(buffer, offset, length); // for the next receiver
+            message.reroute(buffer, offset, length); // for the next receiver
         } else {
             append(message.hasReply() && recent.hasReplyOf(message) ? requests : messages, target, message, queues);
         }

@@ -16,9 +16,12 @@ final class ApiSink implements MessageSink {
     private static final byte[] DIRECT_GETS = bytes("$JS.API.DIRECT.GET.");
 
     private final MessageSink next;
+    private final boolean isAnnounced;
 
-    ApiSink(MessageSink next) {
+    /** @param isAnnounced whether other servers send their clients' requests here; not so if all have the same answer */
+    ApiSink(MessageSink next, boolean isAnnounced) {
         this.next = next;
+        this.isAnnounced = isAnnounced;
     }
 
     private static byte[] bytes(String text) {
@@ -28,6 +31,11 @@ final class ApiSink implements MessageSink {
     @Override
     public boolean deliver(Message message, Subscription subscription, DeliveryBatch batch) {
         return !begins(message, PULLS) && !begins(message, DIRECT_GETS) && next.deliver(message, subscription, batch);
+    }
+
+    @Override
+    public boolean isAnnounced() {
+        return isAnnounced;
     }
 
     @Override

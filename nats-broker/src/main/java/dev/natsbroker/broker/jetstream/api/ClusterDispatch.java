@@ -61,6 +61,12 @@ final class ClusterDispatch {
         }
     }
 
+    /** Whether the meta leader is another server, which gives the answers that all could give. */
+    boolean leavesToMetaLeader() {
+        ClusterMember member = node.member();
+        return member != null && otherIn(member.meta().roster().leaderOf(MetaGroup.ID)) == Leader.OTHER;
+    }
+
     private Leader leaderFor(ApiEndpoint endpoint, ApiRequest request) {
         ClusterMember member = node.member();
         if (member == null) {

@@ -73,7 +73,9 @@ public final class JetStreamApi {
         context.lane().requireCurrent();
         stopServing(account.name());
         served.put(account.name(), account);
-        ApiSink sink = new ApiSink(context.intake().sinkOf(new AccountReceiver(this, account)));
+        ApiSink sink = new ApiSink(
+                context.intake().sinkOf(new AccountReceiver(this, account)),
+                account.account() != null || account.isSystem());
         List<String> subjects = cluster == null || account.account() == null ? List.of(">") : ClusterEndpoints.SUBJECTS;
         subjects.forEach(subject -> account.subscribe(ApiRequest.PREFIX + subject, sink));
     }
@@ -169,15 +171,17 @@ public final class JetStreamApi {
 
     private void take(ApiRequest request) {
         ApiEndpoint endpoint = table.find(request.name());
-        if (endpoint == null) {
+        boolean hasJetStream = request.served().account() != null;
+        if (endpoint == null || !hasJetStream && request.served().imports(request.subject())) {
             return;
         }
         if (cluster == null) {
             enqueue(endpoint, request);
-        } else if (request.served().account() == null) {
-            answer(request, endpoint.failure(JetStreamError.NOT_ENABLED_FOR_ACCOUNT.toError()));
-        } else {
+        } else if (hasJetStream) {
             cluster.take(endpoint, request);
+        } else if (!request.answers().isSystem() || !cluster.leavesToMetaLeader()) {
+            // All servers get what comes by the system account; otherwise only this one does.
+            answer(request, endpoint.failure(JetStreamError.NOT_ENABLED_FOR_ACCOUNT.toError()));
         }
     }
 

@@ -9,10 +9,12 @@ import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.subject.Matches;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +56,14 @@ final class ServedAccount {
     /** Whether it is the account of the server itself. */
     boolean isSystem() {
         return core.isSystem();
+    }
+
+    /** Whether requests with this subject go to the JetStream of another account. */
+    boolean imports(String subject) {
+        byte[] bytes = subject.getBytes(StandardCharsets.UTF_8);
+        Matches<Subscription> matches = core.interest().match(bytes, 0, bytes.length);
+        return IntStream.range(0, matches.plainCount())
+                .anyMatch(i -> matches.plain(i).sink().isServiceImport());
     }
 
     String serverName() {

@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * {@link #check}, {@link #store} and {@link #acknowledge} one by one for batches; {@link #append} for mirrors.
  */
 public final class Ingest implements Intake {
-    private static final byte[] FAST_BATCH_SUFFIX = {'.', '$', 'F', 'I'};
     private static final byte[] EVERYTHING = {'>'};
     private static final CompletableFuture<Long> NOTHING = CompletableFuture.completedFuture(0L);
 
@@ -79,7 +78,7 @@ public final class Ingest implements Intake {
         incoming.take(message);
         transform(incoming);
         try {
-            if (endsFastBatch(incoming)) {
+            if (incoming.isOfFastBatch()) {
                 batches.fast(incoming);
             } else if (incoming.headers().hasValue(PublishHeader.BATCH_ID)) {
                 batches.atomic(incoming);
@@ -141,20 +140,6 @@ public final class Ingest implements Intake {
                     stream.services().random());
             target.subject(mapped, 0, mapped.length);
         }
-    }
-
-    private static boolean endsFastBatch(IncomingMessage message) {
-        int length = message.replyLength();
-        int end = message.replyOffset() + length;
-        return length > FAST_BATCH_SUFFIX.length
-                && message.reply()[end - 1] == 'I'
-                && Arrays.equals(
-                        message.reply(),
-                        end - FAST_BATCH_SUFFIX.length,
-                        end,
-                        FAST_BATCH_SUFFIX,
-                        0,
-                        FAST_BATCH_SUFFIX.length);
     }
 
     @Override

@@ -60,7 +60,11 @@ final class FastBatches {
         if (!stream.config().allowBatched()) {
             return JetStreamError.BATCH_PUBLISH_DISABLED.toError();
         }
-        if (!reply.parse(incoming.reply(), incoming.replyOffset(), incoming.replyLength())) {
+        byte[] imported = incoming.importedBatchReply();
+        boolean isWellFormed = imported == null
+                ? reply.parse(incoming.reply(), incoming.replyOffset(), incoming.replyLength())
+                : reply.parse(imported, 0, imported.length);
+        if (!isWellFormed) {
             return JetStreamError.BATCH_PUBLISH_INVALID_PATTERN.toError();
         }
         return reply.idLength() > ID_MAX ? JetStreamError.BATCH_PUBLISH_INVALID_BATCH_ID.toError() : null;

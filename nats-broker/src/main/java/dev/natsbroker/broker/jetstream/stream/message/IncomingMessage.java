@@ -1,8 +1,13 @@
 package dev.natsbroker.broker.jetstream.stream.message;
 
 import dev.natsbroker.broker.jetstream.store.NewMessage;
+import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.message.FastBatchSubject;
 import dev.natsbroker.broker.message.Message;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A message on its way into a stream: what will be stored, where the publisher waits, and what the checks found out. Reused; owned by
@@ -27,6 +32,7 @@ public final class IncomingMessage {
     private byte[] reply = NOTHING;
     private int replyOffset;
     private int replyLength;
+    private byte @Nullable [] importedBatchReply;
     private boolean sourced;
 
     private Rollup rollup = Rollup.NONE;
@@ -73,6 +79,7 @@ public final class IncomingMessage {
     }
 
     private void begin(boolean fromSource) {
+        importedBatchReply = null;
         sourced = fromSource;
         rollup = Rollup.NONE;
         ttlSeconds = 0;
@@ -93,8 +100,34 @@ public final class IncomingMessage {
             headers.scan(bytes, offset, length);
         }
         if (headers.has(PublishHeader.REQUEST_INFO)) {
+            importedBatchReply = batchReplyIn(headers.text(PublishHeader.REQUEST_INFO));
             rewrite(edit().remove(PublishHeader.REQUEST_INFO.headerName()));
         }
+    }
+
+    private static byte @Nullable [] batchReplyIn(String requestInfo) {
+        if (!requestInfo.contains(FastBatchSubject.SUFFIX)) {
+            return null;
+        }
+        try {
+            JsonNode reply =
+                    GoJson.tree(requestInfo.getBytes(StandardCharsets.UTF_8)).path("reply");
+            return reply.isString() && reply.asString().endsWith(FastBatchSubject.SUFFIX)
+                    ? reply.asString().getBytes(StandardCharsets.UTF_8)
+                    : null;
+        } catch (JacksonException e) {
+            return null; // a client has written the header
+        }
+    }
+
+    /** Whether it belongs to a fast batch. */
+    public boolean isOfFastBatch() {
+        return importedBatchReply != null || FastBatchSubject.isAt(reply, replyOffset, replyLength);
+    }
+
+    /** The reply subject of a fast batch that a service import has replaced; null if there is none. */
+    public byte @Nullable [] importedBatchReply() {
+        return importedBatchReply;
     }
 
     /** The headers as something to change; to be followed by {@link #rewrite}. */
