@@ -10,12 +10,14 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import reactor.netty.resources.LoopResources;
@@ -132,6 +134,11 @@ public final class EventLoops implements Network {
     @Override
     public void dial(LoopContext loop, String host, int port, Duration timeout, Caller caller) {
         new SocketDialer(this).dial(loop, host, port, timeout, caller);
+    }
+
+    @Override
+    public CompletableFuture<List<InetAddress>> addressesOf(LoopContext loop, String host) {
+        return new NameLookup(this).addressesOf(host, loop);
     }
 
     @Override

@@ -2,8 +2,10 @@ package dev.natsbroker.broker.transport;
 
 import dev.natsbroker.broker.link.LoopContext;
 import io.netty.channel.Channel;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** How a broker listens and dials, and the event loops that serve its connections. {@link EventLoops} does it with sockets. Thread-safe. */
 public interface Network extends AutoCloseable {
@@ -29,6 +31,9 @@ public interface Network extends AutoCloseable {
 
     /** Connects to {@code host}, a name or an address, within {@code timeout}; {@code loop} serves the connection. */
     void dial(LoopContext loop, String host, int port, Duration timeout, Caller caller);
+
+    /** The addresses that the name {@code host} has now; fails if it has none. Completes on any thread. */
+    CompletableFuture<List<InetAddress>> addressesOf(LoopContext loop, String host);
 
     /** Nobody keeps what {@code channel} reads, so it may read into the buffer of its loop if the transport allows that. */
     void shareReadBuffer(Channel channel);

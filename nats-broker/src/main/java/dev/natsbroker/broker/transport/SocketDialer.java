@@ -3,7 +3,12 @@ package dev.natsbroker.broker.transport;
 import dev.natsbroker.broker.link.LoopContext;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
+import io.netty.resolver.NoopAddressResolverGroup;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import reactor.core.publisher.Mono;
 import reactor.netty.resources.ConnectionProvider;
 import reactor.netty.tcp.TcpClient;
@@ -17,21 +22,33 @@ final class SocketDialer {
         this.loops = loops;
     }
 
-    /** Connects to {@code host}, a name or an address, within {@code timeout}; {@code loop} serves the connection. */
+    /**
+     * Connects to {@code host}, a name or an address; {@code loop} serves the connection. The addresses of a name are tried in random order,
+     * each for {@code timeout}, so that those who connect spread over the servers behind it.
+     */
     void dial(LoopContext loop, String host, int port, Duration timeout, Network.Caller caller) {
-        // A connection belongs to the loop on which it was asked for.
-        loop.tryExecute(() -> connect(host, port, timeout, caller));
+        new NameLookup(loops).addressesOf(host, loop).whenComplete((addresses, failure) -> {
+            if (failure == null) {
+                // A connection belongs to the loop on which it was asked for.
+                loop.tryExecute(() -> connect(loop, new ArrayList<>(addresses), port, timeout, caller));
+            } else {
+                Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+                caller.failed("lookup " + host + ": " + cause.getMessage());
+            }
+        });
     }
 
-    private void connect(String host, int port, Duration timeout, Network.Caller caller) {
+    private void connect(
+            LoopContext loop, List<InetAddress> untried, int port, Duration timeout, Network.Caller caller) {
         if (loops.resources().isDisposed()) {
             return; // the broker stops, and some loops have ended already
         }
+        InetAddress address = untried.remove(loop.router().random().nextInt(untried.size()));
         TcpClient.create(ConnectionProvider.newConnection())
                 .doOnChannelInit(loops.sockets().tracker())
                 .runOn(loops.resources(), loops.preferNative())
-                .host(host)
-                .port(port)
+                .resolver(NoopAddressResolverGroup.INSTANCE)
+                .remoteAddress(() -> new InetSocketAddress(address, port))
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.ALLOW_HALF_CLOSURE, true)
@@ -43,6 +60,12 @@ final class SocketDialer {
                 })
                 .handle((in, out) -> Mono.never())
                 .connect()
-                .subscribe(connection -> {}, failure -> caller.failed(String.valueOf(failure.getMessage())));
+                .subscribe(connection -> {}, failure -> {
+                    if (untried.isEmpty()) {
+                        caller.failed(String.valueOf(failure.getMessage()));
+                    } else {
+                        loop.tryExecute(() -> connect(loop, untried, port, timeout, caller));
+                    }
+                });
     }
 }

@@ -85,6 +85,11 @@ final class SimulatedNetwork implements AutoCloseable {
         wires.separate(one.address(), other.address());
     }
 
+    /** From now on {@code name} stands for these servers. */
+    void name(String name, List<SimulatedServer> named) {
+        wires.name(name, named.stream().map(SimulatedServer::address).toArray(String[]::new));
+    }
+
     SimulatedClient connect(String name, SimulatedServer server, String account) {
         SimulatedClient client = new SimulatedClient(name, server, account, scheduler);
         clients.dial(clients.contexts().get(0), server.address(), SimulatedServer.CLIENT_PORT, PATIENCE, client);

@@ -75,6 +75,10 @@ final class SimulatedServer {
         conf = newConf;
     }
 
+    String conf() {
+        return conf;
+    }
+
     private BrokerOptions options() {
         String own = "server_name: " + name + "\nlisten: \"" + address + ":" + CLIENT_PORT + "\"\n";
         return ConfigLoader.ofProcess(MappingCheck.NONE)

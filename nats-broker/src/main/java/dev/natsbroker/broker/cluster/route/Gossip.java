@@ -94,6 +94,7 @@ final class Gossip {
         String port = isAddress ? address.group(2) : null;
         return new RouteRequest(
                 isAddress ? address.group(1) : told.text("host"),
+                null,
                 port == null ? told.number("port") : Integer.parseInt(port),
                 told.is("auth_required") ? login : null,
                 false,

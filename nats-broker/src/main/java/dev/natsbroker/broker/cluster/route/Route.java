@@ -371,6 +371,12 @@ final class Route implements PeerSession {
         return connection.isClosing();
     }
 
+    /** The request for a further connection of the pool: the same name may lead to another server. Null unless this one has connected. */
+    @Nullable
+    RouteRequest requestToSameServer() {
+        return request == null ? null : request.at(connection.address().getAddress(), true);
+    }
+
     /** What the other server has said of itself; null before it did. */
     @Nullable
     PeerInfo peer() {

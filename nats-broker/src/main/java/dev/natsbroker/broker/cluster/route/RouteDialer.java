@@ -40,13 +40,18 @@ final class RouteDialer implements Dialer.Target {
         serverId = id;
     }
 
+    /** What tells its server from those of other dialers, as far as that is known. */
+    String server() {
+        return serverId == null ? request.address() : serverId;
+    }
+
     boolean isFor(String id) {
         return id.equals(serverId);
     }
 
     @Override
     public String host() {
-        return request.host();
+        return request.target();
     }
 
     @Override
@@ -68,7 +73,7 @@ final class RouteDialer implements Dialer.Target {
     public boolean failed(int attempts, String why) {
         boolean goesOn = attempts < attemptsMax;
         String text = "Error trying to connect to route (attempt " + attempts + "): " + why;
-        if (request.isConfigured() || attempts == 1) {
+        if (request.isConfigured() || attempts == 1 && request.resolved() == null) {
             routes.log().error(text);
         } else {
             routes.log().debug(text);

@@ -1,19 +1,36 @@
 package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.cluster.Dialer;
+import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.transport.Network;
+import io.netty.util.NetUtil;
+import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The servers that this one connects to: those of the configuration, and those that others have told of. Owned by the loop of {@link Routes}. */
 final class RouteDialers {
-    private final Routes routes;
-    private final List<RouteDialer> dialers = new ArrayList<>();
+    private static final long LOOKUP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    RouteDialers(Routes routes) {
+    private final Routes routes;
+    private final Network network;
+    private final List<RouteDialer> dialers = new ArrayList<>();
+    /** How many servers stand behind each configured name. */
+    private final Map<RouteRequest, Integer> behindNames = new HashMap<>();
+
+    private volatile int configuredServers;
+    private boolean isStopped;
+
+    RouteDialers(Routes routes, Network network) {
         this.routes = routes;
+        this.network = network;
     }
 
     /** Connects to those of the {@code configured} servers that are new. */
@@ -22,7 +39,65 @@ final class RouteDialers {
                 .filter(request ->
                         matching(dialer -> dialer.request().equals(request)).isEmpty())
                 .toList()
-                .forEach(request -> add(request, null, Integer.MAX_VALUE).start(0));
+                .forEach(request -> {
+                    add(request, null, Integer.MAX_VALUE).start(0);
+                    if (NetUtil.createByteArrayFromIpAddressString(request.host()) == null) {
+                        lookUp(request);
+                    }
+                });
+        countConfigured();
+    }
+
+    /** One name may stand for all servers of the cluster, and its dialer reaches only one of them, perhaps this one. */
+    private void lookUp(RouteRequest named) {
+        if (isStopped || matching(dialer -> dialer.request() == named).isEmpty()) {
+            behindNames.remove(named);
+            countConfigured();
+            return;
+        }
+        LoopContext owner = routes.owner();
+        network.addressesOf(owner, named.host())
+                .whenComplete((addresses, failure) -> owner.tryExecute(() -> {
+                    if (failure == null && !isStopped) { // the dialer of the name reports a failure
+                        dialEach(named, addresses);
+                    }
+                    owner.timers().after(LOOKUP_NANOS, () -> lookUp(named));
+                }));
+    }
+
+    private void dialEach(RouteRequest named, List<InetAddress> addresses) {
+        // A server may have an address of each family.
+        int ofVersion4 =
+                (int) addresses.stream().filter(Inet4Address.class::isInstance).count();
+        int servers = Math.max(ofVersion4, addresses.size() - ofVersion4);
+        behindNames.put(named, servers);
+        countConfigured();
+        if (servers > 1) {
+            addresses.stream()
+                    .map(address -> named.at(address, false))
+                    .filter(request ->
+                            matching(dialer -> dialer.request().equals(request)).isEmpty())
+                    .forEach(request -> add(request, null, 1).start(0));
+        }
+    }
+
+    /** The server with this id has answered {@code request}. */
+    void found(@Nullable RouteRequest request, String serverId) {
+        matching(dialer -> dialer.request() == request).forEach(dialer -> dialer.found(serverId));
+        countConfigured();
+    }
+
+    private void countConfigured() {
+        int listed = (int) matching(dialer -> dialer.request().isConfigured()).stream()
+                .map(RouteDialer::server)
+                .distinct()
+                .count();
+        configuredServers = behindNames.values().stream().reduce(listed, Math::max);
+    }
+
+    /** How many servers the configuration names; one that is named twice counts once when it has answered. Any thread. */
+    int configuredServers() {
+        return configuredServers;
     }
 
     /** Stops connecting to servers that are no longer {@code configured}, and returns their dialers. */
@@ -68,6 +143,7 @@ final class RouteDialers {
     }
 
     void stop() {
+        isStopped = true;
         dialers.forEach(dialer -> dialer.dialer().stop());
     }
 }

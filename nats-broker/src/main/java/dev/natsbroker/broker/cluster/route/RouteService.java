@@ -101,6 +101,7 @@ public final class RouteService implements AutoCloseable {
     private static List<RouteRequest> requests(ClusterOptions cluster) {
         return cluster.routes().stream()
                 .map(url -> request(url, cluster.login()))
+                .distinct()
                 .toList();
     }
 
@@ -137,7 +138,7 @@ public final class RouteService implements AutoCloseable {
 
     private static RouteRequest request(ServerUrl url, @Nullable ServerLogin own) {
         ServerLogin login = url.login() == null ? own : url.login();
-        return new RouteRequest(url.host(), url.port(), login, true, RouteSlot.FIRST, Gossip.DEFAULT);
+        return new RouteRequest(url.host(), null, url.port(), login, true, RouteSlot.FIRST, Gossip.DEFAULT);
     }
 
     private static String randomName(RandomGenerator random) {

@@ -67,7 +67,7 @@ public final class Routes {
     private final RouteEvents events;
     private volatile RouteSettings settings;
     private final Map<String, ClusterPeer> peers = new LinkedHashMap<>();
-    private final RouteDialers dialers = new RouteDialers(this);
+    private final RouteDialers dialers;
     private volatile ClusterName name;
     private final AtomicReference<PeerInfo> info;
     private volatile List<Route> open = List.of();
@@ -98,6 +98,7 @@ public final class Routes {
         this.name = name;
         this.info = new AtomicReference<>(settings.info());
         this.events = events;
+        this.dialers = new RouteDialers(this, network);
     }
 
     /** The loop that owns this. */
@@ -197,8 +198,7 @@ public final class Routes {
         if (dialers.isRemoved(route.request())) {
             return RouteRefusal.silent("The configuration no longer names this route", CloseReason.ROUTE_REMOVED);
         }
-        dialers.matching(dialer -> dialer.request() == route.request())
-                .forEach(dialer -> dialer.found(said.serverId()));
+        dialers.found(route.request(), said.serverId());
         RouteRefusal refusal = isStopped
                 ? RouteRefusal.silent("This server stops", CloseReason.SERVER_SHUTDOWN)
                 : RouteChecks.refusal(introduction(), said, settings);
@@ -279,7 +279,7 @@ public final class Routes {
 
     /** The other server has answered over {@code route}: whoever has asked for it opens the next one. */
     void confirmed(Route route) {
-        openNext(route.request(), peerOf(route), dialer -> dialer.start(0));
+        openNext(route.requestToSameServer(), peerOf(route), dialer -> dialer.start(0));
     }
 
     private void openNext(@Nullable RouteRequest request, @Nullable ClusterPeer peer, Consumer<Dialer> start) {
@@ -303,7 +303,7 @@ public final class Routes {
                 lookFor(peer, route);
             }
         } else if (wasInUse && isWanted) {
-            openNext(route.request(), peer, Dialer::restart); // its accounts have no other way
+            openNext(route.requestToSameServer(), peer, Dialer::restart); // its accounts have no other way
         }
         boolean isSelf = reason == CloseReason.DUPLICATE_SERVER_NAME;
         if (!isSelf) {
@@ -365,7 +365,7 @@ public final class Routes {
                     + " add it to cluster.accounts here, and restart");
         }
         route.tell(said.with("route_account", ""));
-        openNext(route.request(), sender, dialer -> dialer.start(0));
+        openNext(route.requestToSameServer(), sender, dialer -> dialer.start(0));
     }
 
     private void publishUrls() {
@@ -472,6 +472,11 @@ public final class Routes {
             dialers.stop();
             open.forEach(route -> route.connection().requestClose(CloseReason.SERVER_SHUTDOWN));
         });
+    }
+
+    /** See {@link RouteDialers#configuredServers}. */
+    public int configuredServers() {
+        return dialers.configuredServers();
     }
 
     /** The name of the cluster. */

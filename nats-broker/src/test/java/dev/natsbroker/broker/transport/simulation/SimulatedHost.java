@@ -6,6 +6,8 @@ import dev.natsbroker.broker.transport.SocketListener;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -13,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -85,10 +88,17 @@ public final class SimulatedHost implements Network {
     }
 
     @Override
+    public CompletableFuture<List<InetAddress>> addressesOf(LoopContext loop, String host) {
+        return CompletableFuture.completedFuture(wires.addressesOf(host).stream()
+                .map(NetUtil::createInetAddressFromIpAddressString)
+                .toList());
+    }
+
+    @Override
     public void dial(LoopContext loop, String host, int port, Duration timeout, Caller caller) {
         Runnable arrival = () -> {
             if (!isClosed) {
-                wires.connect(this, loop, host, port, timeout, caller);
+                wires.connect(this, loop, wires.addressesOf(host).get(0), port, timeout, caller);
             }
         };
         loop.schedule(arrival, wires.delayNanos(), TimeUnit.NANOSECONDS);

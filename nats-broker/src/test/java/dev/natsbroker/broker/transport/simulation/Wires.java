@@ -23,6 +23,7 @@ public final class Wires {
     private final Map<String, SimulatedHost> hosts = new HashMap<>();
     private final Map<String, Set<String>> separated = new HashMap<>();
     private final List<Line> lines = new ArrayList<>();
+    private final Map<String, List<String>> names = new HashMap<>();
     private int portsTaken;
 
     /** @param delayMax how long a packet may take */
@@ -48,6 +49,15 @@ public final class Wires {
         lines.forEach(line -> line.ends()
                 .filter(end -> end.host() == host)
                 .forEach(end -> line.from(end).silence()));
+    }
+
+    /** From now on {@code name} stands for these addresses; who dials it reaches the first one. */
+    public void name(String name, String... addresses) {
+        names.put(name, List.of(addresses));
+    }
+
+    List<String> addressesOf(String host) {
+        return names.getOrDefault(host, List.of(host));
     }
 
     boolean isUp(String address) {
