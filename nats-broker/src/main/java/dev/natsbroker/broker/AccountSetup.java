@@ -47,6 +47,10 @@ final class AccountSetup {
                     account.limits(),
                     tableOf(withDomain(options, account.name(), account.mappings()), options, random));
         }
+        Account system = accounts.systemAccount();
+        if (system != null && !options.accounts().containsKey(system.name())) {
+            system.configure(AccountLimits.NONE, tableOf(DomainMappings.of(options, system.name()), options, random));
+        }
         for (Account known : accounts.all()) {
             boolean kept = known == accounts.defaultAccount()
                     || known.isSystem()
@@ -57,14 +61,13 @@ final class AccountSetup {
         }
     }
 
-    /** With the names of the JetStream domain, if there is one and the account has JetStream. */
+    /** With those of JetStream's domains, unless the account maps the same subjects itself. */
     private static List<MappingOptions> withDomain(BrokerOptions options, String account, List<MappingOptions> own) {
-        String domain = options.jetStream().domain();
-        if (domain == null || !options.jetStream().enabled() || options.jetStreamOf(account) == null) {
-            return own;
-        }
         List<MappingOptions> all = new ArrayList<>(own);
-        all.addAll(DomainMappings.of(domain));
+        DomainMappings.of(options, account).stream()
+                .filter(added ->
+                        own.stream().noneMatch(mapping -> mapping.source().equals(added.source())))
+                .forEach(all::add);
         return all;
     }
 

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.cluster.PeerTraffic;
 import dev.natsbroker.broker.cluster.gateway.GatewayEvents;
 import dev.natsbroker.broker.cluster.gateway.GatewayFigures;
 import dev.natsbroker.broker.cluster.gateway.GatewayService;
+import dev.natsbroker.broker.cluster.leaf.JetStreamExtension;
 import dev.natsbroker.broker.cluster.leaf.LeafFigures;
 import dev.natsbroker.broker.cluster.leaf.LeafService;
 import dev.natsbroker.broker.cluster.route.RouteEvents;
@@ -15,8 +16,10 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ClusterOptions;
 import dev.natsbroker.broker.config.GatewayOptions;
 import dev.natsbroker.broker.config.LeafNodeOptions;
+import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.protocol.ServerInfo;
 import dev.natsbroker.broker.routing.RouteCache;
@@ -35,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class ClusterService implements RouteEvents, GatewayEvents, ServersView, AutoCloseable {
     private final BrokerRuntime broker;
     private final PeerHost host;
+    private final JetStreamExtension extension;
     private final @Nullable RouteService routes;
     private final @Nullable LeafService leafNodes;
     private final @Nullable GatewayService gateways;
@@ -59,6 +63,7 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
         this.broker = broker;
         this.host = host;
         BrokerOptions options = broker.options();
+        this.extension = new JetStreamExtension(options, this::hasOwnJetStreamCluster, host.log());
         this.routes = options.cluster().enabled() ? openRoutes(network) : null;
         this.leafNodes = options.leafNodes().enabled() ? openLeafNodes(network) : null;
         this.gateways = options.gateway().enabled() ? openGateways(network) : null;
@@ -101,7 +106,14 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
     private LeafService openLeafNodes(Network network) {
         LeafNodeOptions options = broker.options().leafNodes();
         LeafService opened = LeafService.open(
-                broker.options(), self(broker), broker.accounts(), network, host, broker::admission, this::clusterName);
+                broker.options(),
+                self(broker),
+                broker.accounts(),
+                network,
+                host,
+                broker::admission,
+                this::clusterName,
+                extension);
         InetSocketAddress address = opened.address();
         if (address != null) {
             host.log()
@@ -206,6 +218,22 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
             changes.add(leafNodes.prepare(options));
         }
         return () -> changes.forEach(Runnable::run);
+    }
+
+    private boolean hasOwnJetStreamCluster() {
+        JetStreamView jetStream = broker.jetStream();
+        ClusterNode node = jetStream == null ? null : jetStream.cluster();
+        return node != null && node.hasOwnCluster();
+    }
+
+    /** See {@link JetStreamExtension#awaitsHub}. */
+    boolean awaitsHub() {
+        return extension.awaitsHub();
+    }
+
+    /** How many servers the configured routes lead to, as far as that is known. */
+    int configuredServers() {
+        return routes == null ? 0 : routes.routes().configuredServers();
     }
 
     /** See {@link RouteService#servers}. */

@@ -197,12 +197,22 @@ final class JetStreamService implements JetStreamView {
         List<CompletableFuture<?>> serving = new ArrayList<>();
         for (Account account : accounts.all()) {
             JetStreamAccountOptions limits = options.jetStreamOf(account.name());
-            serving.add(control.ask(() -> serve(account, limits)).thenCompose(served -> served));
+            if (limits == null && options.jetStream().defaultDomains().containsKey(account.name())) {
+                serving.add(control.ask(() -> leaveToDefaultDomain(account)));
+            } else {
+                serving.add(control.ask(() -> serve(account, limits)).thenCompose(served -> served));
+            }
         }
         CompletableFuture.allOf(serving.toArray(CompletableFuture[]::new)).join();
         if (node != null) {
             control.execute(node::accountsChanged);
         }
+    }
+
+    /** An error of this server would come before the answer from there. */
+    private boolean leaveToDefaultDomain(Account account) {
+        api.stopServing(account.name());
+        return true;
     }
 
     private void disableAccountsWithoutJetStream(BrokerOptions options) {

@@ -56,20 +56,23 @@ final class Replication implements AutoCloseable {
     private Surroundings surroundings() {
         BrokerOptions options = broker.options();
         ClusterService others = broker.servers();
+        boolean hasGateways = options.gateway().enabled();
         // A seed without routes of its own waits for another server: it may have lost its disk, and must not found a
         // second cluster.
-        boolean hasGateways = options.gateway().enabled();
-        int expected = Math.max(hasGateways ? 1 : 2, options.cluster().routes().size());
+        int least = hasGateways ? 1 : 2;
         if (others == null) {
-            return new Surroundings("", expected, 0, Set.of(), Surroundings.Gateways.NONE);
+            return new Surroundings("", least, 0, Set.of(), Surroundings.Gateways.NONE, options.extendsJetStream());
         }
-        String name = Objects.requireNonNullElse(hasGateways ? options.gateway().name() : others.clusterName(), "");
+        // A leaf node that stands alone is known by its own name, as on its connection to the hub.
+        String name = Objects.requireNonNullElse(
+                hasGateways ? options.gateway().name() : others.clusterName(), broker.serverName());
         return new Surroundings(
                 name,
-                expected,
+                Math.max(least, others.configuredServers()),
                 1 + others.routedServers(false).size(),
                 others.routedServers(true),
-                hasGateways ? gateways(name, others) : Surroundings.Gateways.NONE);
+                hasGateways ? gateways(name, others) : Surroundings.Gateways.NONE,
+                others.awaitsHub());
     }
 
     private Surroundings.Gateways gateways(String own, ClusterService others) {

@@ -117,12 +117,32 @@ public record BrokerOptions(
         return cluster.enabled() || gateway.enabled() || leafNodes.enabled();
     }
 
-    /** Whether the server shares its streams with others: it has JetStream, a cluster or gateways, a name and a system account. */
+    /** Whether the server shares its streams with others: it has JetStream, a name, a system account, and a cluster, gateways or a hub that it extends. */
     public boolean hasJetStreamCluster() {
         return jetStream.enabled()
-                && (cluster.enabled() || gateway.enabled())
+                && (cluster.enabled() || gateway.enabled() || extendsJetStream())
                 && identity.serverName() != null
                 && effectiveSystemAccount() != null;
+    }
+
+    /** Whether the server, as a leaf node, asks its hub to have one JetStream with it. The hub agrees if the domain is the same. */
+    public boolean extendsJetStream() {
+        boolean isMeant = switch (jetStream.extensionHint()) {
+            case WILL_EXTEND -> true;
+            case NO_EXTEND -> false;
+            case NONE -> jetStream.enabled() ? cluster.enabled() || gateway.enabled() : jetStream.domain() != null;
+        };
+        String system = effectiveSystemAccount();
+        return isMeant
+                && system != null
+                && !jetStream.defaultDomains().containsValue("")
+                && leafNodes.remotes().stream()
+                        .anyMatch(remote -> system.equals(remote.account()) && carriesReplicas(remote));
+    }
+
+    private static boolean carriesReplicas(LeafRemoteOptions remote) {
+        return Stream.concat(remote.denyImports().stream(), remote.denyExports().stream())
+                .noneMatch(denied -> denied.equals(">") || denied.startsWith("$NRG."));
     }
 
     /** A broker on {@code 0.0.0.0:4222} without authorization. */

@@ -24,9 +24,11 @@ final class JetStreamComparison {
         this.wanted = wanted;
     }
 
-    /** What changes; nothing while JetStream is off and stays off. */
+    /** What changes; while JetStream is off and stays off, only what concerns leaf nodes. */
     OptionsDifference compare() {
         fixed("JetStream", JetStreamOptions::enabled);
+        fixed("JetStreamExtHint", JetStreamOptions::extensionHint);
+        fixed("JsAccDefaultDomain", JetStreamOptions::defaultDomains);
         if (running.enabled() && wanted.enabled()) {
             storeDirectory();
             space();

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.config;
 import dev.natsbroker.broker.config.conf.GoFormat;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * @param uniqueTag prefix of the server tag that the replicas of a stream must not share; null for none. Without effect on a
  *     lone server
  * @param lanes threads that own streams; 0 to choose by the machine. Has no nats.conf key
+ * @param extensionHint whether a leaf node is a part of the JetStream cluster of its hub
+ * @param defaultDomains by the name of an account without JetStream, the domain that its plain requests go to. With the empty
+ *     name they cross leaf node connections as they are
  */
 public record JetStreamOptions(
         boolean enabled,
@@ -47,7 +51,9 @@ public record JetStreamOptions(
         int maxBufferedMessages,
         long maxBufferedBytes,
         @Nullable String uniqueTag,
-        int lanes) {
+        int lanes,
+        ExtensionHint extensionHint,
+        Map<String, String> defaultDomains) {
 
     /** Stands for a share of the memory or of the disk that is found out at the start. */
     public static final long AUTOMATIC = -1;
@@ -80,6 +86,44 @@ public record JetStreamOptions(
             throw new IllegalArgumentException(
                     "lanes " + lanes + " is out of range: use 1 or more, or 0 to choose by the machine");
         }
+        defaultDomains = Map.copyOf(defaultDomains);
+    }
+
+    /** The same without a hint and default domains. */
+    public JetStreamOptions(
+            boolean enabled,
+            @Nullable Path storeDirectory,
+            long maxMemoryBytes,
+            long maxFileBytes,
+            @Nullable String domain,
+            boolean syncAlways,
+            Duration syncInterval,
+            boolean strict,
+            JetStreamLimitOptions limits,
+            int requestQueueLimit,
+            int infoQueueLimit,
+            int maxBufferedMessages,
+            long maxBufferedBytes,
+            @Nullable String uniqueTag,
+            int lanes) {
+        this(
+                enabled,
+                storeDirectory,
+                maxMemoryBytes,
+                maxFileBytes,
+                domain,
+                syncAlways,
+                syncInterval,
+                strict,
+                limits,
+                requestQueueLimit,
+                infoQueueLimit,
+                maxBufferedMessages,
+                maxBufferedBytes,
+                uniqueTag,
+                lanes,
+                ExtensionHint.NONE,
+                Map.of());
     }
 
     /** Why a text cannot be the name of a domain, in nats-server's words; null if it can. */
@@ -144,6 +188,8 @@ public record JetStreamOptions(
         builder.maxBufferedBytes = maxBufferedBytes;
         builder.uniqueTag = uniqueTag;
         builder.lanes = lanes;
+        builder.extensionHint = extensionHint;
+        builder.defaultDomains = defaultDomains;
         return builder;
     }
 
@@ -164,6 +210,8 @@ public record JetStreamOptions(
         private long maxBufferedBytes;
         private @Nullable String uniqueTag;
         private int lanes;
+        private ExtensionHint extensionHint = ExtensionHint.NONE;
+        private Map<String, String> defaultDomains = Map.of();
 
         private Builder() {}
 
@@ -247,6 +295,16 @@ public record JetStreamOptions(
             return this;
         }
 
+        public Builder extensionHint(ExtensionHint extensionHint) {
+            this.extensionHint = extensionHint;
+            return this;
+        }
+
+        public Builder defaultDomains(Map<String, String> defaultDomains) {
+            this.defaultDomains = defaultDomains;
+            return this;
+        }
+
         /** The record; throws {@link IllegalArgumentException} for a value out of range. */
         public JetStreamOptions build() {
             return new JetStreamOptions(
@@ -264,7 +322,9 @@ public record JetStreamOptions(
                     maxBufferedMessages,
                     maxBufferedBytes,
                     uniqueTag,
-                    lanes);
+                    lanes,
+                    extensionHint,
+                    defaultDomains);
         }
     }
 }

@@ -9,6 +9,8 @@ import dev.natsbroker.broker.config.value.Problems;
 import dev.natsbroker.broker.config.value.UnsupportedParts;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 
 /** Reads {@code jetstream} of the server, and the keys of the top level that belong to it. */
@@ -41,7 +43,7 @@ final class JetStreamReader {
         JetStreamReader reader = new JetStreamReader(options, problems);
         keys.add((key, value) -> reader.read(value), "jetstream")
                 .add((key, value) -> reader.storeDirectory(value), "store_dir", "storedir")
-                .add((key, value) -> requireDomains(value), "default_js_domain");
+                .add((key, value) -> reader.defaultDomains(value), "default_js_domain");
     }
 
     private void read(ConfigValue value) {
@@ -200,7 +202,7 @@ final class JetStreamReader {
     /** Keys that only matter in a cluster, or for nats-server's own way to write files: checked, without effect. */
     private void addClusterOnly() {
         fields.text(tag -> options.jetStream(js -> js.uniqueTag(tag.isEmpty() ? null : tag)), "unique_tag")
-                .text(hint -> {}, "extension_hint")
+                .add((key, value) -> extensionHint(value), "extension_hint")
                 .add((key, value) -> JetStreamSizes.storage(key, value), "max_outstanding_catchup")
                 .add((key, value) -> JetStreamSizes.absolute(key, value), "meta_compact")
                 .add((key, value) -> JetStreamSizes.absoluteStorage(key, value), "meta_compact_size")
@@ -210,12 +212,25 @@ final class JetStreamReader {
                         "max_concurrent_io");
     }
 
-    /** The domain that leaf nodes of an account are mapped to; there are no leaf nodes yet. */
-    private static void requireDomains(ConfigValue value) {
-        Map<String, ConfigValue> domains = value.mapOrNull();
-        if (domains == null) {
+    private void extensionHint(ConfigValue value) {
+        ExtensionHint hint = switch (value.string().toLowerCase(Locale.ROOT)) {
+            case "" -> ExtensionHint.NONE;
+            case "will_extend" -> ExtensionHint.WILL_EXTEND;
+            case "no_extend" -> ExtensionHint.NO_EXTEND;
+            default ->
+                throw value.error("extension_hint " + GoFormat.quote(value.string())
+                        + " is not known: use will_extend or no_extend, or leave it out");
+        };
+        options.jetStream(js -> js.extensionHint(hint));
+    }
+
+    private void defaultDomains(ConfigValue value) {
+        Map<String, ConfigValue> given = value.mapOrNull();
+        if (given == null) {
             throw value.error("error default_js_domain config: unsupported type " + value.typeName());
         }
-        domains.values().forEach(ConfigValue::string);
+        Map<String, String> domains = new HashMap<>();
+        given.forEach((account, domain) -> domains.put(account, domain.string()));
+        options.jetStream(js -> js.defaultDomains(domains));
     }
 }

@@ -33,6 +33,7 @@ final class OptionsCheck {
         requireNoAuthUser(options, options.authorization().noAuthUser());
         systemAccount();
         jetStream();
+        new DomainCheck(options).requireValid();
         tls(options.tls());
         monitoring();
         clientAdvertise();
@@ -51,6 +52,7 @@ final class OptionsCheck {
             warnings.add("Plaintext passwords detected, use nkeys or bcrypt");
         }
         warnings.addAll(new LoginCheck(options).warnings());
+        warnings.addAll(new DomainCheck(options).warnings());
         if (options.jetStream().enabled() && options.jetStream().storeDirectory() == null) {
             warnings.add("Temporary storage directory used, data could be lost on system reboot");
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -116,8 +117,10 @@ class JetStreamConfigTest {
                         new JetStreamBatchOptions(1, 2, 3, Duration.ofSeconds(4))),
                 new Setting(
                         "limits { batch { max_msgs: -3 } }", o -> o.limits().batch(), JetStreamBatchOptions.defaults()),
+                new Setting("extension_hint: WILL_EXTEND", o -> o.extensionHint(), ExtensionHint.WILL_EXTEND),
+                new Setting("extension_hint: no_extend", o -> o.extensionHint(), ExtensionHint.NO_EXTEND),
                 new Setting(
-                        "key: \"\", ek: \"\", prev_key: \"\", tpm {}, extension_hint: x, max_outstanding_catchup: 1MB,"
+                        "key: \"\", ek: \"\", prev_key: \"\", tpm {}, max_outstanding_catchup: 1MB,"
                                 + " meta_compact: 1, meta_compact_size: 1MB, meta_compact_sync: true, max_concurrent_io: 8",
                         o -> o,
                         JetStreamOptions.builder().enabled(true).build()));
@@ -156,7 +159,10 @@ class JetStreamConfigTest {
 
     @Test
     void shouldAcceptDomainsOfLeafNodes() {
-        assertThat(load("default_js_domain { A: hub }")).isEqualTo(load("debug: false"));
+        assertThat(load("accounts { A {} }, default_js_domain { A: hub }")
+                        .jetStream()
+                        .defaultDomains())
+                .isEqualTo(Map.of("A", "hub"));
     }
 
     @Test

@@ -173,8 +173,9 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
         useLimits(user, account);
         PermissionOptions allowed = announced == null ? PermissionOptions.allowAll() : announced.options();
         SubjectRules wanted = LeafRules.with(allowed.subscribe(), said.texts("deny_pub"));
+        boolean isExtended = nodes().extension().agrees(said, account);
         connection()
-                .send(introduction()
+                .send(JetStreamExtension.tell(introduction(), isExtended)
                         .with("connect_info", true)
                         .with("remote_account", account.name())
                         .with("acc_is_sys", account.isSystem())
@@ -192,6 +193,7 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
                         wanted,
                         allowed.publish(),
                         ResponsePermits.of(announced, nodes().clock()),
+                        nodes().extension().keptApart(account, isExtended),
                         account.isSystem(),
                         said.is("is_hub"))));
         events.loggedIn(said, user);
@@ -208,9 +210,10 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
                 smaller(ofAccount.maxSubscriptions(), user.limits().maxSubscriptions()));
     }
 
-    /** The configuration or an account has changed. */
+    @Override
     void refresh() {
         authentication.refresh();
+        super.refresh();
     }
 
     /** A leaf node learns its permissions at the login only, so it has to log in again to get others. */

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.cluster.leaf;
 
-import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.InterestKey;
 import dev.natsbroker.broker.account.InterestListener;
 import dev.natsbroker.broker.account.ShadowLink;
@@ -30,6 +29,9 @@ import dev.natsbroker.broker.subject.MappingTable;
 import dev.natsbroker.broker.trace.Trace;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +60,8 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
 
     private final boolean takesHeaders;
     private @Nullable InterestListener listener;
+    /** The sources of the account's mappings that the other server was told of. */
+    private Set<String> mapped = Set.of();
 
     /** @param queues where the decoder shows the queue groups that a message is for */
     LeafLink(LeafNode node, LeafPeer peer, OutboundLink link, QueueNames queues) {
@@ -265,16 +269,30 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
     void announceTo(Announcer announcer) {
         InterestListener added = announcer.listener(this);
         listener = added;
-        Account account = peer.account();
-        account.interest().followAlike(this::counts, added);
-        MappingTable mappings = account.mappings();
-        if (mappings != null) {
-            // Messages are mapped where they arrive, so whoever listens to the result listens to these, too.
-            mappings.sources().stream()
-                    .filter(source -> !peer.isHub() || peer.rules().mayAsk(source))
-                    .forEach(source ->
-                            link.staged().append(("LS+ " + source + "\r\n").getBytes(StandardCharsets.UTF_8)));
+        peer.account().interest().followAlike(this::counts, added);
+        announceMappings();
+    }
+
+    /** Messages are mapped where they arrive, so whoever listens to the result listens to the sources, too. */
+    void announceMappings() {
+        MappingTable mappings = peer.account().mappings();
+        Set<String> before = mapped;
+        mapped = mappings == null ? Set.of() : new LinkedHashSet<>(mappings.sources());
+        mapped.stream().filter(subject -> !before.contains(subject)).forEach(subject -> announce(subject, 1));
+        Set<String> gone = new HashSet<>(before);
+        gone.removeAll(mapped);
+        if (!gone.isEmpty()) {
+            peer.account().interest().forEach(subscription -> {
+                if (subscription.queue() == null && counts(subscription)) {
+                    gone.remove(new String(subscription.subject(), StandardCharsets.UTF_8));
+                }
+            });
+            gone.forEach(subject -> announce(subject, 0));
         }
+    }
+
+    private void announce(String subject, int count) {
+        write(new InterestKey(subject.getBytes(StandardCharsets.UTF_8), null, null), count, link.staged());
     }
 
     /** Whether the other server learns of a subscription. */
@@ -309,6 +327,9 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
             return;
         }
         byte[] queue = key.queue();
+        if (count == 0 && queue == null && mapped.contains(subject)) {
+            return;
+        }
         String group = queue == null ? "" : " " + new String(queue, StandardCharsets.UTF_8);
         String members = queue == null || count == 0 ? "" : " " + count;
         target.append(("LS" + (count > 0 ? "+ " : "- ") + subject + group + members + "\r\n")

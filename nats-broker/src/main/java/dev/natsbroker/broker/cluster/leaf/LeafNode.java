@@ -69,6 +69,14 @@ abstract class LeafNode implements PeerSession {
         connection.flush();
     }
 
+    /** The configuration or an account has changed. */
+    void refresh() {
+        LeafLink established = link;
+        if (established != null && !isClosing()) {
+            established.announceMappings();
+        }
+    }
+
     // ---- operations ----
 
     @Override

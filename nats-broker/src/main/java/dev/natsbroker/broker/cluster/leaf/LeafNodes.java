@@ -96,12 +96,12 @@ public final class LeafNodes {
         watcher = newWatcher;
     }
 
-    /** The configuration or an account has changed: those who have logged in here are held against it. */
-    void refreshLogins() {
-        forEachAccepted(node -> {
+    /** The configuration or an account has changed: logins are checked again, and other servers are told of other mappings. */
+    void refresh() {
+        open.forEach(node -> node.connection().loop().run(() -> {
             node.refresh();
             node.connection().flush();
-        });
+        }));
     }
 
     private void forEachAccepted(Consumer<AcceptedLeafNode> action) {
@@ -132,6 +132,10 @@ public final class LeafNodes {
 
     Supplier<ConnectionAdmission> admission() {
         return settings.admission();
+    }
+
+    JetStreamExtension extension() {
+        return settings.extension();
     }
 
     LeafWatcher watcher() {

@@ -10,13 +10,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Which subjects cross a leaf node connection. The API of JetStream and its buckets do not, because each side has its own: the other one is
- * reached by its domain. Thread-safe.
- */
+/** Which subjects cross a leaf node connection. Thread-safe. */
 final class LeafRules {
-    private static final List<String> OF_JETSTREAM = List.of("$JS.API.>", "$KV.>", "$OBJ.>");
-    private static final List<String> OF_SYSTEM = List.of("$JSC.>", "$NRG.>", "$JS.API.>", "$KV.>", "$OBJ.>");
     private static final SubjectGate WITHOUT_REPLICAS = SubjectGate.without(List.of("$NRG.>"));
 
     /** An entry {@code "subject queue"} that denies messages to the other side. */
@@ -37,13 +32,19 @@ final class LeafRules {
      * @param out the subjects of messages to the other side
      * @param in the subjects of messages from there
      * @param responses the requests that the other side may answer beyond that; null if its user has no such permission
+     * @param apart the subjects of JetStream that each side has for itself
      * @param isSystem whether the connection belongs to the system account
      * @param isHub whether the other side is the hub
      */
-    LeafRules(SubjectRules out, SubjectRules in, @Nullable ResponsePermits responses, boolean isSystem, boolean isHub) {
-        List<String> apart = isSystem ? OF_SYSTEM : OF_JETSTREAM;
+    LeafRules(
+            SubjectRules out,
+            SubjectRules in,
+            @Nullable ResponsePermits responses,
+            List<String> apart,
+            boolean isSystem,
+            boolean isHub) {
         this.out = SubjectGate.of(out, apart);
-        // A leaf node that is a nats-server with default_js_domain sends the API of JetStream to its hub on purpose.
+        // A leaf node with an empty default_js_domain sends the API of JetStream to its hub on purpose.
         List<String> dropped = isHub || isSystem ? apart : List.of();
         // Who may respond may publish nothing else unless it is listed.
         this.in = responses != null && in.allow() == null ? SubjectGate.closed() : SubjectGate.of(in, dropped);

@@ -62,7 +62,8 @@ public final class LeafService implements AutoCloseable {
             Network network,
             PeerHost host,
             Supplier<ConnectionAdmission> admission,
-            Supplier<@Nullable String> cluster) {
+            Supplier<@Nullable String> cluster,
+            JetStreamExtension extension) {
         LeafNodeOptions leafs = options.leafNodes();
         PeerPort port = leafs.port() == 0 ? null : PeerPort.open(leafs.host(), leafs.port(), network);
         String domain = options.jetStream().domain();
@@ -81,6 +82,7 @@ public final class LeafService implements AutoCloseable {
                         info,
                         admission,
                         cluster,
+                        extension,
                         limits(options),
                         options.limits().maxControlLineBytes(),
                         options.limits().maxPayloadBytes(),
@@ -115,7 +117,7 @@ public final class LeafService implements AutoCloseable {
         remotes.forEach(remote -> ofRemotes.put(remote, tlsOf(remote.options(), host)));
         return () -> {
             nodes.use(ofPort);
-            nodes.refreshLogins();
+            nodes.refresh();
             ofRemotes.forEach(LeafRemote::use);
         };
     }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param info what the server says of itself to all other servers
  * @param admission decides who may connect; another one after each change
  * @param cluster the name of this server's cluster; null if it stands alone
+ * @param extension says whether both sides have one JetStream
  * @param limits how long a connection may take for what it does
  * @param maxControlLine the limit for control lines of clients, in bytes
  * @param maxPayload the limit for headers and payload of a message, in bytes
@@ -24,6 +25,7 @@ record LeafSettings(
         PeerInfo info,
         Supplier<ConnectionAdmission> admission,
         Supplier<@Nullable String> cluster,
+        JetStreamExtension extension,
         PeerLimits limits,
         int maxControlLine,
         int maxPayload,

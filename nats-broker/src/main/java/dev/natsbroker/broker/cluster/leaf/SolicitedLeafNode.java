@@ -10,6 +10,7 @@ import dev.natsbroker.broker.protocol.CloseReason;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -102,7 +103,8 @@ final class SolicitedLeafNode extends LeafNode {
     private void signIn(PeerInfo said) {
         LeafRemoteOptions options = remote.options();
         ServerLogin login = remote.url().login();
-        PeerInfo connect = nodes().self()
+        PeerInfo connect = nodes().extension()
+                .ask(nodes().self(), remote)
                 .with("user", login == null ? "" : login.user())
                 .with("pass", login == null || login.password() == null ? "" : login.password())
                 .with("auth_token", login == null || login.password() != null ? "" : login.user())
@@ -135,6 +137,8 @@ final class SolicitedLeafNode extends LeafNode {
         LeafRemoteOptions options = remote.options();
         SubjectRules out = LeafRules.with(said.rules("export"), options.denyExports());
         SubjectRules in = LeafRules.with(said.rules("import"), options.denyImports());
+        JetStreamExtension extension = nodes().extension();
+        List<String> apart = extension.keptApart(remote.account(), extension.answered(said, remote));
         nodes().tryCount(remote.account(), NO_LIMIT);
         establish(new LeafPeer(
                 said,
@@ -143,7 +147,7 @@ final class SolicitedLeafNode extends LeafNode {
                 said.text("remote_account"),
                 !options.hub(),
                 options.isolates() || nodes().options().isolates(),
-                new LeafRules(out, in, null, remote.account().isSystem(), !options.hub())));
+                new LeafRules(out, in, null, apart, remote.account().isSystem(), !options.hub())));
     }
 
     @Override

@@ -183,6 +183,8 @@ public final class ClusterMember implements MetaGroup.Listener {
         groups.review();
         if (isLeaving || isRemoved) {
             leadership.resignAll();
+        } else {
+            leadership.leaveMetaToHub();
         }
     }
 

@@ -92,6 +92,11 @@ public final class ClusterNode {
         return member;
     }
 
+    /** Whether the store belongs to a cluster that is not that of a hub. Thread-safe. */
+    public boolean hasOwnCluster() {
+        return identity.charter() != null && !identity.isExtension();
+    }
+
     /** Repeats and waits on the time between servers. */
     public Attempts attempts() {
         return new Attempts(parts.pace(), setup.control());
@@ -163,12 +168,9 @@ public final class ClusterNode {
     private void beat(@Nullable List<Usage> changedUsage) {
         isHeartbeatDue = false;
         StoreSizes sizes = engine.sizes();
+        Surroundings around = parts.surroundings().get();
         ServerProfile profile = new ServerProfile(
-                identity.store(),
-                parts.surroundings().get().cluster(),
-                parts.tags().get(),
-                sizes.memoryBytes(),
-                sizes.fileBytes());
+                identity.store(), around.cluster(), parts.tags().get(), sizes.memoryBytes(), sizes.fileBytes());
         Heartbeat own = new Heartbeat(
                 profile,
                 identity.charter(),
@@ -176,12 +178,16 @@ public final class ClusterNode {
                 member == null ? Map.of() : member.leads(),
                 changedUsage,
                 shownPresence(),
-                setup.clock().now().toEpochMilli());
+                setup.clock().now().toEpochMilli(),
+                identity.isExtension());
         roster.heard(self, own);
         if (member != null) {
             member.noteLeaders();
         }
-        parts.network().broadcast(TOPIC, Codec.encode(own));
+        // The servers of a hub found their cluster without those of its leaf nodes.
+        if (own.charter() != null || !around.awaitsHub()) {
+            parts.network().broadcast(TOPIC, Codec.encode(own));
+        }
     }
 
     private void hear(String from, byte[] message) {
@@ -230,15 +236,11 @@ public final class ClusterNode {
         Surroundings around = parts.surroundings().get();
         Charter charter = founding.consider(roster.online(), around);
         if (charter == null) {
-            warn(
-                    "",
-                    "waits for the other servers to found its cluster, " + around.connected() + " of "
-                            + around.expected()
-                            + " are connected: check the routes and gateways, and that all servers have the same system account and domain");
+            warn("", reasonToWait(around));
             return;
         }
         try {
-            identity.join(charter);
+            identity.join(charter, around.awaitsHub() && isOfHub(charter, around));
             become(charter);
             beat(null);
         } catch (IOException e) {
@@ -246,6 +248,23 @@ public final class ClusterNode {
                     self,
                     "cannot note its cluster in " + hosting.directory() + "; check the disk and its free space: " + e);
         }
+    }
+
+    private static String reasonToWait(Surroundings around) {
+        if (around.awaitsHub()) {
+            return "waits for the JetStream cluster of its hub: check the leaf node connection of the system account, or set"
+                    + " extension_hint: no_extend to run JetStream apart";
+        }
+        return "waits for the other servers to found its cluster, " + around.connected() + " of " + around.expected()
+                + " are connected: check the routes and gateways, and that all servers have the same system account and domain";
+    }
+
+    /** It is not if a server next to this one has it as its own. */
+    private boolean isOfHub(Charter charter, Surroundings around) {
+        return roster.online().values().stream()
+                .noneMatch(other -> charter.equals(other.charter())
+                        && !other.isExtension()
+                        && other.profile().cluster().equals(around.cluster()));
     }
 
     private void become(Charter charter) {

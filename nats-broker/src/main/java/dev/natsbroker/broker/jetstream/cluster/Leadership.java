@@ -5,6 +5,7 @@ import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.Placement;
 import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.ServerProfile;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,15 +62,32 @@ public final class Leadership {
                 }
             }
             if (meta.isLeader()) {
-                metaSeat.successors().stream()
-                        .findFirst()
-                        .map(metaSeat::handOver)
-                        .ifPresent(all::add);
+                metaSuccessors().stream().findFirst().map(metaSeat::handOver).ifPresent(all::add);
             }
             resigning = CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
                     .exceptionally(failure -> null);
         }
         return resigning;
+    }
+
+    /** A leaf node may win an election, since it may have the only complete log, but hands over: its connection is the first to fail. */
+    void leaveMetaToHub() {
+        if (meta.isLeader() && resigning.isDone() && isExtension(cluster.self())) {
+            metaSuccessors().stream()
+                    .findFirst()
+                    .ifPresent(server -> resigning = metaSeat.handOver(server).exceptionally(failure -> null));
+        }
+    }
+
+    private List<String> metaSuccessors() {
+        return metaSeat.successors().stream()
+                .filter(server -> !isExtension(server))
+                .toList();
+    }
+
+    private boolean isExtension(String server) {
+        Heartbeat heard = cluster.roster().online().get(server);
+        return heard != null && heard.isExtension();
     }
 
     private CompletableFuture<Void> handOver(GroupHome home, String server) {
@@ -99,7 +117,8 @@ public final class Leadership {
         if (!preferred.isEmpty() && !seat.status().log().voters().contains(preferred)) {
             throw JetStreamError.CLUSTER_NO_PEERS.toException("preferred server \"" + preferred + "\" not known");
         }
-        return seat.successors().stream()
+        List<String> successors = seat == metaSeat ? metaSuccessors() : seat.successors();
+        return successors.stream()
                 .filter(server -> wanted == null || suits(server, wanted))
                 .findFirst()
                 .orElseThrow(() -> JetStreamError.CLUSTER_NO_PEERS.toException("no replacement peer connected"));

@@ -27,9 +27,10 @@ final class StoreIdentity {
      * @param store made by chance at the first start
      * @param charter the cluster, once there is one
      * @param groups the groups in which it has taken part: if the log of one is missing, it was lost
+     * @param isExtension whether it has joined the cluster of its hub, as a leaf node
      */
     private record Contents(
-            String server, String store, @Nullable Charter charter, Set<Long> groups) {}
+            String server, String store, @Nullable Charter charter, Set<Long> groups, boolean isExtension) {}
 
     private final RecordFile<Contents> file;
     /** Groups are opened side by side, and each is added to the one file. */
@@ -52,7 +53,7 @@ final class StoreIdentity {
                     + "', or start with an empty store_dir");
         }
         if (found == null || !found.server.equals(server)) {
-            found = new Contents(server, Long.toHexString(random.nextLong()), null, Set.of());
+            found = new Contents(server, Long.toHexString(random.nextLong()), null, Set.of(), false);
             file.write(found);
         }
         return new StoreIdentity(file, found);
@@ -67,8 +68,12 @@ final class StoreIdentity {
         return contents.charter;
     }
 
-    void join(Charter charter) throws IOException {
-        change(old -> new Contents(old.server, old.store, charter, old.groups));
+    boolean isExtension() {
+        return contents.isExtension;
+    }
+
+    void join(Charter charter, boolean asExtension) throws IOException {
+        change(old -> new Contents(old.server, old.store, charter, old.groups, asExtension));
     }
 
     /** Whether this very store is among the founders of a group, and has never promised anything there. */
@@ -80,7 +85,7 @@ final class StoreIdentity {
         change(old -> {
             Set<Long> groups = new TreeSet<>(old.groups);
             groups.add(group.id());
-            return new Contents(old.server, old.store, old.charter, groups);
+            return new Contents(old.server, old.store, old.charter, groups, old.isExtension);
         });
     }
 

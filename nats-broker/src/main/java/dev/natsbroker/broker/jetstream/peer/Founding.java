@@ -51,6 +51,9 @@ public final class Founding {
                 return heartbeat.charter();
             }
         }
+        if (around.awaitsHub()) {
+            return null;
+        }
         Heartbeat backed = online.get(backs);
         if (backs.equals(self) || backed == null || !backed.backs().equals(backs)) {
             backs = online.isEmpty() ? self : online.firstKey();

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param usage what the streams that it leads hold; null if that has not changed
  * @param presence whether it stays
  * @param clockMillis what its clock shows, since 1970; 0 if it does not tell
+ * @param isExtension whether it has joined over a leaf node connection: it leaves the lead of the meta group to the hub
  */
 public record Heartbeat(
         ServerProfile profile,
@@ -23,7 +24,8 @@ public record Heartbeat(
         Map<Long, Long> leads,
         @Nullable List<Usage> usage,
         Presence presence,
-        long clockMillis) {
+        long clockMillis,
+        boolean isExtension) {
 
     /** Whether a server stays. */
     public enum Presence {

@@ -10,8 +10,10 @@ import java.util.Set;
  * @param connected how many of them are connected, this one included
  * @param storing the names of the connected ones that have JetStream
  * @param otherClusters whether there are other clusters, and all that are configured are connected
+ * @param awaitsHub whether this server is a leaf node that joins the JetStream cluster of its hub, and founds none
  */
-public record Surroundings(String cluster, int expected, int connected, Set<String> storing, Gateways otherClusters) {
+public record Surroundings(
+        String cluster, int expected, int connected, Set<String> storing, Gateways otherClusters, boolean awaitsHub) {
 
     /** The state of the gateways. */
     public enum Gateways {

@@ -38,7 +38,8 @@ class PlacerTest {
                         Map.of(),
                         null,
                         isOnline ? Heartbeat.Presence.STAYING : Heartbeat.Presence.GONE,
-                        0));
+                        0,
+                        false));
     }
 
     private List<String> place(int replicas, long bytes, @Nullable String uniqueTag) {

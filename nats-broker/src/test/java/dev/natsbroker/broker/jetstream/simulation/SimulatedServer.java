@@ -202,7 +202,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                 .filter(other -> world.connects(this, other))
                 .map(other -> other.name)
                 .collect(Collectors.toSet());
-        return new Surroundings("C", expected, connected.size(), connected, Surroundings.Gateways.NONE);
+        return new Surroundings("C", expected, connected.size(), connected, Surroundings.Gateways.NONE, false);
     }
 
     long storedBytes() {

@@ -1,0 +1,129 @@
+package dev.natsbroker.broker.conformance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What becomes of a request on its way into the account of a service. */
+class ServiceImportsTest {
+    private static RawClient connect(TestServer server, String user) {
+        return server.connect("\"user\":\"" + user + "\",\"pass\":\"p\",\"headers\":true")
+                .expectSilenceUntilPong();
+    }
+
+    private static JetStreamWire wire(TestServer server, String user) {
+        return new JetStreamWire(
+                server, "\"user\":\"" + user + "\",\"pass\":\"p\",\"headers\":true,\"no_responders\":true");
+    }
+
+    @Test
+    void shouldAskEachAccountFromWhichTheSubjectIsImported() {
+        String conf = """
+                accounts {
+                  EAST { users: [{ user: east, password: p }], exports: [{ service: "stock.*" }] }
+                  WEST { users: [{ user: west, password: p }], exports: [{ service: "stock.*" }] }
+                  SHOP { users: [{ user: shop, password: p }]
+                    imports: [{ service: { account: EAST, subject: "stock.*" } }, { service: { account: WEST, subject: "stock.*" } }] }
+                }""";
+        try (TestServer server = TestServer.start(conf);
+                JetStreamWire east = wire(server, "east");
+                JetStreamWire west = wire(server, "west");
+                JetStreamWire shop = wire(server, "shop")) {
+            int atEast = east.listen("stock.*");
+            int atWest = west.listen("stock.*");
+
+            int answers = shop.request("stock.nails", "");
+            east.post(east.next(atEast).reply(), "east");
+            west.post(west.next(atWest).reply(), "west");
+
+            assertThat(List.of(shop.next(answers).payload(), shop.next(answers).payload()))
+                    .containsExactlyInAnyOrder("east", "west");
+        }
+    }
+
+    @Test
+    void shouldApplyTheMappingsOfTheService() {
+        String conf = """
+                accounts {
+                  OWNER { users: [{ user: owner, password: p }], exports: [{ service: "old.*" }]
+                    mappings: { "old.*": "new.{{wildcard(1)}}", "old.lost": [{ dest: old.lost, weight: 0 }] } }
+                  SHOP { users: [{ user: shop, password: p }], imports: [{ service: { account: OWNER, subject: "old.*" }, to: "ask.*" }] }
+                }""";
+        try (TestServer server = TestServer.start(conf);
+                JetStreamWire owner = wire(server, "owner");
+                JetStreamWire shop = wire(server, "shop")) {
+            int requests = owner.listen("*.*");
+
+            assertThat(shop.ask("ask.lost", "").status()).isEqualTo("503");
+            shop.request("ask.price", "");
+
+            assertThat(owner.next(requests).subject()).isEqualTo("new.price");
+        }
+    }
+
+    @Test
+    void shouldNameTheReplySubjectOfAFastBatchThroughSeveralAccounts() {
+        String conf = """
+                accounts {
+                  OWNER { users: [{ user: owner, password: p }], exports: [{ service: events }] }
+                  BETWEEN { exports: [{ service: events }], imports: [{ service: { account: OWNER, subject: events } }] }
+                  FEED { users: [{ user: feed, password: p }], imports: [{ service: { account: BETWEEN, subject: events } }] }
+                }""";
+        try (TestServer server = TestServer.start(conf);
+                JetStreamWire owner = wire(server, "owner");
+                RawClient feed = connect(server, "feed")) {
+            int requests = owner.listen("events");
+
+            feed.send("PUB events in.b.10.fail.1.0.$FI 0\r\n\r\nPUB events in 0\r\n\r\n");
+
+            assertThat(owner.next(requests).headers()).contains("\"reply\":\"in.b.10.fail.1.0.$FI\"");
+            assertThat(owner.next(requests).headers()).doesNotContain("\"reply\"");
+        }
+    }
+
+    @Test
+    void shouldKeepTheSubjectsOfWhatAConsumerDeliversToAService(@TempDir Path store) {
+        String conf = """
+                jetstream { store_dir: '%s' }
+                accounts {
+                  OWNER { jetstream: enabled, users: [{ user: owner, password: p }], imports: [{ service: { account: WORK, subject: jobs } }] }
+                  WORK { users: [{ user: work, password: p }], exports: [{ service: jobs }] }
+                }""".formatted(store);
+        try (TestServer server = TestServer.start(conf);
+                JetStreamWire owner = wire(server, "owner");
+                JetStreamWire worker = wire(server, "work")) {
+            int jobs = worker.listen("jobs");
+            owner.stream("S", "");
+            owner.consumer("S", "C", "'deliver_subject':'jobs'");
+
+            owner.publish("S.a", "x");
+
+            JetStreamWire.Message job = worker.next(jobs);
+            assertThat(job.subject()).isEqualTo("S.a");
+            assertThat(job.reply()).startsWith("$JS.ACK.S.C.1.1.1.");
+        }
+    }
+
+    @Test
+    void shouldKnowThePrefixOfTheDomainInAnAccountThatOnlyImports(@TempDir Path store) {
+        String conf = """
+                jetstream { domain: hub, store_dir: '%s' }
+                accounts {
+                  OWNER { jetstream: enabled, users: [{ user: owner, password: p }], exports: [{ service: "$JS.API.>", response_type: stream }] }
+                  WORK { users: [{ user: work, password: p }], imports: [{ service: { account: OWNER, subject: "$JS.API.>" } }] }
+                  OTHER { users: [{ user: other, password: p }] }
+                }""".formatted(store);
+        try (TestServer server = TestServer.start(conf);
+                JetStreamWire owner = wire(server, "owner");
+                JetStreamWire worker = wire(server, "work");
+                JetStreamWire other = wire(server, "other")) {
+            owner.stream("S", "");
+
+            assertThat(worker.ask("$JS.hub.API.STREAM.NAMES", "").payload()).contains("[\"S\"]");
+            assertThat(other.ask("$JS.hub.API.STREAM.NAMES", "").payload()).contains("10039");
+        }
+    }
+}

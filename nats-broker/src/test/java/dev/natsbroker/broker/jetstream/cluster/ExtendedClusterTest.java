@@ -1,0 +1,158 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import static dev.natsbroker.broker.jetstream.cluster.ClusterClient.codeOf;
+import static dev.natsbroker.broker.jetstream.cluster.ClusterClient.config;
+import static dev.natsbroker.broker.jetstream.cluster.ClusterClient.texts;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.broker.NatsBroker;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+/** Leaf nodes that share the system account with their hub, and have one JetStream with it or their own. */
+@Tag("full")
+class ExtendedClusterTest {
+    private static final String HUB = "leafnodes { listen: \"127.0.0.1:-1\" }\n";
+
+    private final ReplicatedCluster cluster;
+
+    ExtendedClusterTest(@TempDir Path folder) {
+        cluster = new ReplicatedCluster(folder);
+        cluster.start("S1", cluster.clusterBlock() + HUB);
+        cluster.start("S2", cluster.clusterBlock() + HUB);
+        cluster.start("S3", cluster.clusterBlock() + HUB);
+        cluster.awaitHealthy();
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    /** @param jetStream further keys of its block */
+    private NatsBroker startLeafNode(String name, String hub, String jetStream, String more) {
+        return cluster.startWith(name, """
+                server_name: %1$s
+                listen: "127.0.0.1:-1"
+                http: "127.0.0.1:-1"
+                jetstream { store_dir: '%2$s', %3$s }
+                accounts {
+                  APP { jetstream: enabled, users: [{user: app, password: app}] }
+                  SYS { users: [{user: sys, password: sys}] }
+                }
+                system_account: SYS
+                leafnodes { remotes: [
+                  { url: "nats://sys:sys@127.0.0.1:%4$d", account: SYS }
+                  { url: "nats://app:app@127.0.0.1:%4$d", account: APP }
+                ] }
+                %5$s
+                """.formatted(
+                        name,
+                        cluster.storeOf(name),
+                        jetStream,
+                        cluster.server(hub).leafNodeUri().getPort(),
+                        more));
+    }
+
+    private void startLeafCluster(String jetStream) {
+        String block = "cluster { name: EDGE, listen: \"127.0.0.1:-1\", routes: [%s] }";
+        NatsBroker first = startLeafNode("L1", "S1", jetStream, block.formatted(""));
+        startLeafNode("L2", "S2", jetStream, block.formatted("\"" + first.clusterUri() + '"'));
+    }
+
+    private void awaitHealthy(String... servers) {
+        for (String server : servers) {
+            cluster.await(
+                    server + " healthy",
+                    () -> cluster.page(server, "/healthz")
+                            .path("status")
+                            .asString()
+                            .equals("ok"));
+        }
+    }
+
+    private String metaLeader() {
+        return cluster.retry(
+                () -> cluster.page("S1", "/jsz").at("/meta_cluster/leader").stringValue());
+    }
+
+    @Test
+    void shouldHaveOneJetStreamWithAClusterOfLeafNodes() {
+        startLeafCluster("");
+        awaitHealthy("L1", "L2");
+        ClusterClient atHub = cluster.connect("S3");
+        ClusterClient atEdge = cluster.connect("L2");
+
+        cluster.await(
+                "a place at the edge",
+                () -> codeOf(atHub.api("STREAM.CREATE.edge", config("edge", 2, "'placement':{'cluster':'EDGE'}")))
+                        == 0);
+        atEdge.create("hub", 3, "'placement':{'cluster':'C1'}");
+        atEdge.create("near", 1, "");
+
+        assertThat(atHub.serversOf("edge")).containsExactly("L1", "L2");
+        assertThat(atHub.leaderOf("near")).startsWith("L");
+        for (String stream : List.of("edge", "hub")) {
+            atHub.publish(stream, 1, 2);
+            atEdge.publish(stream, 3, 4);
+            atEdge.consumer(stream, "c");
+            assertThat(atEdge.consumeUpTo(stream, "c", 2)).containsExactlyElementsOf(texts(1, 2));
+            assertThat(atHub.consumeUpTo(stream, "c", 4)).containsExactlyInAnyOrderElementsOf(texts(3, 4));
+        }
+        JsonNode refused = cluster.connect("L1", "sys").api("META.LEADER.STEPDOWN", "{'placement':{'cluster':'EDGE'}}");
+        assertThat(codeOf(refused)).as("%s", refused).isEqualTo(10005);
+        assertThat(metaLeader()).startsWith("S");
+    }
+
+    @Test
+    void shouldTakeInALoneLeafNodeWithTheHintAlsoAfterItsRestart() {
+        startLeafNode("L1", "S1", "extension_hint: will_extend", "");
+        awaitHealthy("L1");
+        ClusterClient atHub = cluster.connect("S2");
+        cluster.await(
+                "a place at the edge",
+                () -> codeOf(atHub.api("STREAM.CREATE.edge", config("edge", 1, "'placement':{'cluster':'L1'}"))) == 0);
+        atHub.publish("edge", 1, 2);
+
+        cluster.stop("L1");
+        startLeafNode("L1", "S3", "extension_hint: will_extend", "");
+
+        atHub.publish("edge", 3, 4);
+        assertThat(cluster.connect("L1").contents("edge")).isEqualTo(texts(1, 4));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"extension_hint: no_extend", "domain: edge"})
+    void shouldKeepItsOwnJetStream(String jetStream) {
+        startLeafCluster(jetStream);
+        awaitHealthy("L1", "L2");
+
+        cluster.connect("L1").create("edge", 2, "");
+
+        assertThat(codeOf(cluster.connect("S1").api("STREAM.INFO.edge", ""))).isEqualTo(10059);
+    }
+
+    @Test
+    void shouldNotJoinTheHubWithTheStoreOfAClusterOfItsOwn() {
+        startLeafCluster("extension_hint: no_extend");
+        awaitHealthy("L1", "L2");
+        cluster.connect("L1").create("edge", 2, "");
+        cluster.stop("L1");
+        cluster.stop("L2");
+
+        startLeafCluster("");
+
+        cluster.await(
+                "the warning",
+                () -> cluster.log().stream().anyMatch(line -> line.contains("belongs to a cluster of its own")));
+        cluster.connect("L2").publish("edge", 1, 2);
+        assertThat(codeOf(cluster.connect("S1").api("STREAM.INFO.edge", ""))).isEqualTo(10059);
+    }
+}
