@@ -7,6 +7,7 @@ import dev.natsbroker.broker.cluster.gateway.GatewayEvents;
 import dev.natsbroker.broker.cluster.gateway.GatewayFigures;
 import dev.natsbroker.broker.cluster.gateway.GatewayService;
 import dev.natsbroker.broker.cluster.leaf.JetStreamExtension;
+import dev.natsbroker.broker.cluster.leaf.JetStreamExtension.Standing;
 import dev.natsbroker.broker.cluster.leaf.LeafFigures;
 import dev.natsbroker.broker.cluster.leaf.LeafService;
 import dev.natsbroker.broker.cluster.route.RouteEvents;
@@ -36,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The other servers within a broker: those of its cluster, and leaf nodes. Not made for a server that stands alone. */
 final class ClusterService implements RouteEvents, GatewayEvents, ServersView, AutoCloseable {
+    /** In the INFO of routes: the name of a server that has joined the JetStream cluster of its hub, or is about to. */
+    private static final String EXTENDS_FIELD = "jvm_extends";
+
     private final BrokerRuntime broker;
     private final PeerHost host;
     private final JetStreamExtension extension;
@@ -63,7 +67,7 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
         this.broker = broker;
         this.host = host;
         BrokerOptions options = broker.options();
-        this.extension = new JetStreamExtension(options, this::hasOwnJetStreamCluster, host.log());
+        this.extension = new JetStreamExtension(broker::options, this::standing, host.log());
         this.routes = options.cluster().enabled() ? openRoutes(network) : null;
         this.leafNodes = options.leafNodes().enabled() ? openLeafNodes(network) : null;
         this.gateways = options.gateway().enabled() ? openGateways(network) : null;
@@ -163,6 +167,9 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
                                 "leafnode_urls",
                                 ownLeafNodeUrls().stream().limit(1).toList()));
             }
+            if (options.extendsJetStream() && standing() != Standing.APART) {
+                routes.routes().inform(info -> info.with(EXTENDS_FIELD, broker.serverName()));
+            }
             routes.start();
         }
         if (gateways != null) {
@@ -220,10 +227,24 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
         return () -> changes.forEach(Runnable::run);
     }
 
-    private boolean hasOwnJetStreamCluster() {
+    /** A server with an empty store follows those next to it: its disk may have been replaced. */
+    private Standing standing() {
+        ClusterNode node = jetStreamCluster();
+        if (node != null && node.hasCluster()) {
+            return node.isExtension() ? Standing.MAY_JOIN : Standing.APART;
+        }
+        if (routes == null) {
+            return Standing.MAY_JOIN;
+        }
+        if (!routes.routes().said(EXTENDS_FIELD).containsAll(routedServers(true))) {
+            return Standing.APART;
+        }
+        return 1 + routedServers(false).size() > configuredServers() / 2 ? Standing.MAY_JOIN : Standing.UNKNOWN;
+    }
+
+    private @Nullable ClusterNode jetStreamCluster() {
         JetStreamView jetStream = broker.jetStream();
-        ClusterNode node = jetStream == null ? null : jetStream.cluster();
-        return node != null && node.hasOwnCluster();
+        return jetStream == null ? null : jetStream.cluster();
     }
 
     /** See {@link JetStreamExtension#awaitsHub}. */

@@ -107,7 +107,7 @@ public final class ServiceImport implements AccountBridge {
     private int send(Message request, byte[] subject, int length, Router router, @Nullable Trace trace) {
         Crossings crossings = router.crossings();
         Crossings.@Nullable Crossing before = crossings.isUnderWay() ? crossings.current() : null;
-        boolean isAnswered = request.hasReply() && !isDelivery(request) && (trace == null || !trace.isOnly());
+        boolean isAnswered = request.hasReply() && (trace == null || !trace.isOnly());
 
         ServiceLatency.@Nullable Measurement measurement =
                 !isAnswered || latency == null ? null : latency.begin(request, info.json(request.origin(), null));
@@ -115,6 +115,7 @@ public final class ServiceImport implements AccountBridge {
                 isAnswered ? responses.expect(request, importer, terms, measurement, router) : OpenRequests.NONE;
         Crossings.Crossing crossing = crossings.begin(exporter.name());
         try {
+            // Not the subject that a stored message is shown under: the importer chooses that, and JetStream would act on it.
             crossing.message.to(subject, 0, length);
             write(request, before, expected, crossing, router.batch());
             if (measurement != null) {
@@ -141,10 +142,7 @@ public final class ServiceImport implements AccountBridge {
             Crossings.Crossing crossing,
             DeliveryBatch batch) {
         OutboundMessage message = crossing.message;
-        if (isDelivery(request)) {
-            message.shownAs(request.shownBuffer(), request.shownOffset(), request.shownLength())
-                    .reply(request.buffer(), request.replyOffset(), request.replyLength());
-        } else if (expected != OpenRequests.NONE) {
+        if (expected != OpenRequests.NONE) {
             byte[] reply = responses.subjectOf(expected, batch.subjectSpace(ServiceResponses.SUBJECT_LENGTH));
             message.reply(reply, 0, ServiceResponses.SUBJECT_LENGTH);
         }
@@ -162,10 +160,5 @@ public final class ServiceImport implements AccountBridge {
                 ? info.header(origin, first, service, crossing.requesters)
                 : info.headerWithReply(origin, first, service, batchReply);
         header.copyBody(request, message);
-    }
-
-    /** What a consumer delivers keeps its subject and its reply subject, from which clients read its sequences. */
-    private static boolean isDelivery(Message request) {
-        return request.isShownAsAnother() && request.awaitsAck();
     }
 }

@@ -9,7 +9,7 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Whether the two ends of a leaf node connection have one JetStream. A leaf node asks for that in its CONNECT, for the system account and
@@ -26,71 +26,106 @@ public final class JetStreamExtension {
     private static final List<String> OF_CLIENTS = List.of("$JS.API.>", "$KV.>", "$OBJ.>");
     private static final List<String> OF_SERVERS = List.of("$JSC.>", "$NRG.>", "$JS.API.>", "$KV.>", "$OBJ.>");
 
-    private final BrokerOptions options;
-    private final BooleanSupplier hasOwnCluster;
-    private final ServerLog log;
-    private volatile boolean isDeclined;
+    /** What the store of a leaf node and the other servers of its cluster allow. */
+    public enum Standing {
+        MAY_JOIN,
+        /** Too few routes are up to tell. */
+        UNKNOWN,
+        /** It or a server next to it has a JetStream cluster that is not the hub's. */
+        APART
+    }
 
-    /** @param hasOwnCluster whether this server's store belongs to a JetStream cluster that was not joined over a leaf node connection */
-    public JetStreamExtension(BrokerOptions options, BooleanSupplier hasOwnCluster, ServerLog log) {
+    private enum Answer {
+        NONE,
+        AGREED,
+        OTHER_DOMAIN,
+        REFUSED
+    }
+
+    private final Supplier<BrokerOptions> options;
+    private final Supplier<Standing> standing;
+    private final ServerLog log;
+    /** The latest one for the system account. */
+    private volatile Answer answer = Answer.NONE;
+
+    /** Both are asked whenever they matter. */
+    public JetStreamExtension(Supplier<BrokerOptions> options, Supplier<Standing> standing, ServerLog log) {
         this.options = options;
-        this.hasOwnCluster = hasOwnCluster;
+        this.standing = standing;
         this.log = log;
     }
 
-    /** Whether this server must not found a JetStream cluster: its hub has agreed, or was not asked yet. */
+    /** Whether this server must not found a JetStream cluster, because it may still join that of its hub. */
     public boolean awaitsHub() {
-        return options.extendsJetStream() && !isDeclined;
+        if (!isWanted() || standing.get() == Standing.APART) {
+            return false;
+        }
+        BrokerOptions now = options.get();
+        return switch (answer) {
+            case NONE, AGREED -> true;
+            case OTHER_DOMAIN -> !now.cluster().enabled() && !now.gateway().enabled();
+            case REFUSED -> now.jetStream().extensionHint() == ExtensionHint.WILL_EXTEND;
+        };
     }
 
     // ---- the leaf node ----
 
-    /** Adds the wish to the CONNECT for {@code remote}, if there is one. */
-    PeerInfo ask(PeerInfo connect, LeafRemote remote) {
-        boolean isSystem = remote.account().isSystem();
-        return asks(remote) ? connect.with(ASKED, isSystem ? OF_SYSTEM : OF_ACCOUNT) : connect;
+    /** Whether this server is configured to extend its hub. */
+    boolean isWanted() {
+        return options.get().extendsJetStream();
     }
 
-    private boolean asks(LeafRemote remote) {
-        boolean canTakePart = !options.jetStream().enabled() || options.hasJetStreamCluster();
-        return options.extendsJetStream() && canTakePart && !hasOwnCluster.getAsBoolean() && isAtHubOfSystem(remote);
+    /** Whether a connection to {@code remote} would ask now. */
+    boolean asks(LeafRemote remote) {
+        BrokerOptions now = options.get();
+        boolean hasJetStream = now.jetStream().enabled();
+        if (!isWanted() || hasJetStream && !now.hasJetStreamCluster() || standing.get() != Standing.MAY_JOIN) {
+            return false;
+        }
+        if (remote.account().isSystem()) {
+            return true;
+        }
+        // An account without JetStream may import the API on both sides, and its requests would run twice.
+        boolean isUsed = !hasJetStream || now.jetStreamOf(remote.account().name()) != null;
+        return isUsed && (answer == Answer.NONE || answer == Answer.AGREED) && isAtHubOfSystem(remote);
+    }
+
+    /** Adds the wish to a CONNECT. */
+    static PeerInfo ask(PeerInfo connect, Account account) {
+        return connect.with(ASKED, account.isSystem() ? OF_SYSTEM : OF_ACCOUNT);
     }
 
     private boolean isAtHubOfSystem(LeafRemote remote) {
-        return options.leafNodes().remotes().stream()
-                .filter(other -> other.account() != null && other.account().equals(options.effectiveSystemAccount()))
+        BrokerOptions now = options.get();
+        return now.leafNodes().remotes().stream()
+                .filter(other -> other.account() != null && other.account().equals(now.effectiveSystemAccount()))
                 .flatMap(other -> other.urls().stream())
                 .anyMatch(url -> remote.options().urls().stream().anyMatch(url::isAt));
     }
 
     /** Notes what the hub has said; returns whether the connection is within one JetStream. */
-    boolean answered(PeerInfo said, LeafRemote remote) {
-        boolean isExtended = asks(remote) && said.is(AGREED);
-        if (remote.account().isSystem() && options.extendsJetStream()) {
-            isDeclined = !isExtended;
-            report(said, isExtended);
+    boolean answered(PeerInfo hub, Account account, boolean hasAsked) {
+        boolean isExtended = hasAsked && hub.is(AGREED);
+        if (!account.isSystem() || !isWanted()) {
+            return isExtended;
         }
-        return isExtended;
-    }
-
-    private void report(PeerInfo hub, boolean isExtended) {
         String name = Subjects.quote(hub.serverName());
         if (isExtended) {
+            answer = Answer.AGREED;
             log.info("Extending JetStream domain " + Subjects.quote(domain()) + " of hub " + name);
         } else if (!hub.text("domain").equals(domain())) {
+            answer = Answer.OTHER_DOMAIN;
             log.info("JetStream not extended, domains differ: " + Subjects.quote(domain()) + " here, "
                     + Subjects.quote(hub.text("domain")) + " at hub " + name);
-        } else if (hasOwnCluster.getAsBoolean()) {
-            log.warn(
-                    "JetStream not extended: this server's store belongs to a cluster of its own. Set extension_hint: no_extend to"
-                            + " keep it so, or start all servers of this cluster with empty stores to extend hub "
-                            + name);
-        } else {
-            log.warn(
-                    "JetStream not extended: hub " + name
-                            + " has no JetStream cluster that this kind of server can join, or does"
-                            + " not bind this connection to its system account. Set extension_hint: no_extend to run JetStream apart");
+        } else if (hasAsked) {
+            answer = Answer.REFUSED;
+            log.warn("JetStream not extended: hub " + name + " has no JetStream cluster that this server may join, or does not"
+                    + " bind this connection to its system account. Set extension_hint: no_extend to run JetStream apart");
+        } else if (standing.get() == Standing.APART) {
+            log.warn("JetStream not extended: this server belongs to a cluster of its own. Set extension_hint: no_extend to"
+                    + " keep it so, or start all servers of this cluster with empty stores to extend hub " + name);
         }
+        return isExtended;
     }
 
     // ---- the hub ----
@@ -105,11 +140,13 @@ public final class JetStreamExtension {
     }
 
     private boolean canBeExtended() {
-        JetStreamOptions jetStream = options.jetStream();
+        BrokerOptions now = options.get();
+        JetStreamOptions jetStream = now.jetStream();
         boolean standsForOthers = !jetStream.enabled()
-                && options.cluster().enabled()
+                && now.cluster().enabled()
                 && (jetStream.domain() != null || jetStream.extensionHint() == ExtensionHint.WILL_EXTEND);
-        return (options.hasJetStreamCluster() || standsForOthers)
+        return (now.hasJetStreamCluster() || standsForOthers)
+                && jetStream.extensionHint() != ExtensionHint.NO_EXTEND
                 && !jetStream.defaultDomains().containsValue("");
     }
 
@@ -122,13 +159,13 @@ public final class JetStreamExtension {
 
     /** The subjects of JetStream that do not cross a connection of {@code account}. */
     List<String> keptApart(Account account, boolean isExtended) {
-        if (isExtended || "".equals(options.jetStream().defaultDomains().get(account.name()))) {
+        if (isExtended || "".equals(options.get().jetStream().defaultDomains().get(account.name()))) {
             return List.of();
         }
         return account.isSystem() ? OF_SERVERS : OF_CLIENTS;
     }
 
     private String domain() {
-        return Objects.requireNonNullElse(options.jetStream().domain(), "");
+        return Objects.requireNonNullElse(options.get().jetStream().domain(), "");
     }
 }

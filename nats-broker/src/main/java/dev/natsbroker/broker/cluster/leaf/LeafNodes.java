@@ -40,6 +40,8 @@ public final class LeafNodes {
     /** So long nobody connects again after an error that only another configuration mends, such as a loop. */
     static final long LONG_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    private static final long REVIEW_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
     /** Control lines between servers may be so many times longer than those of clients. */
     private static final int LINE_FACTOR = 16;
 
@@ -314,6 +316,20 @@ public final class LeafNodes {
         urls = addresses;
         remotes = configured;
         owner.run(() -> configured.forEach(remote -> remote.dialer().start(0)));
+        if (extension().isWanted()) {
+            owner.run(this::reviewExtension);
+        }
+    }
+
+    private void reviewExtension() {
+        for (LeafNode node : open) {
+            if (node instanceof SolicitedLeafNode solicited) {
+                solicited.connection().loop().run(solicited::reviewExtension);
+            }
+        }
+        if (!isStopped) {
+            owner.timers().after(REVIEW_NANOS, this::reviewExtension);
+        }
     }
 
     /**

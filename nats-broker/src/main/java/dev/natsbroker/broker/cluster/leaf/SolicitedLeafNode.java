@@ -24,6 +24,9 @@ final class SolicitedLeafNode extends LeafNode {
     /** The first INFO of the other server; null before it has come. */
     private @Nullable PeerInfo first;
 
+    /** Whether its CONNECT has asked for one JetStream with the other server. */
+    private boolean asksToExtend;
+
     SolicitedLeafNode(PeerConnection connection, LeafNodes nodes, LeafRemote remote) {
         super(connection, nodes);
         this.remote = remote;
@@ -103,8 +106,9 @@ final class SolicitedLeafNode extends LeafNode {
     private void signIn(PeerInfo said) {
         LeafRemoteOptions options = remote.options();
         ServerLogin login = remote.url().login();
-        PeerInfo connect = nodes().extension()
-                .ask(nodes().self(), remote)
+        asksToExtend = nodes().extension().asks(remote);
+        PeerInfo self = asksToExtend ? JetStreamExtension.ask(nodes().self(), remote.account()) : nodes().self();
+        PeerInfo connect = self
                 .with("user", login == null ? "" : login.user())
                 .with("pass", login == null || login.password() == null ? "" : login.password())
                 .with("auth_token", login == null || login.password() != null ? "" : login.user())
@@ -138,7 +142,7 @@ final class SolicitedLeafNode extends LeafNode {
         SubjectRules out = LeafRules.with(said.rules("export"), options.denyExports());
         SubjectRules in = LeafRules.with(said.rules("import"), options.denyImports());
         JetStreamExtension extension = nodes().extension();
-        List<String> apart = extension.keptApart(remote.account(), extension.answered(said, remote));
+        List<String> apart = extension.keptApart(remote.account(), extension.answered(said, remote.account(), asksToExtend));
         nodes().tryCount(remote.account(), NO_LIMIT);
         establish(new LeafPeer(
                 said,
@@ -148,6 +152,14 @@ final class SolicitedLeafNode extends LeafNode {
                 !options.hub(),
                 options.isolates() || nodes().options().isolates(),
                 new LeafRules(out, in, null, apart, remote.account().isSystem(), !options.hub())));
+    }
+
+    /** Which subjects cross is settled at the login, so another wish needs another connection. */
+    void reviewExtension() {
+        if (!isClosing() && asksToExtend != nodes().extension().asks(remote)) {
+            nodes().log().info(connection().label() + "Connecting again " + (asksToExtend ? "without extending" : "to extend") + " JetStream");
+            connection().requestClose(CloseReason.AUTHENTICATION_EXPIRED);
+        }
     }
 
     @Override

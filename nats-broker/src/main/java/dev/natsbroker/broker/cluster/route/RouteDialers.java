@@ -5,14 +5,20 @@ import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.transport.Network;
 import io.netty.util.NetUtil;
 import java.net.Inet4Address;
+import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The servers that this one connects to: those of the configuration, and those that others have told of. Owned by the loop of {@link Routes}. */
@@ -22,8 +28,8 @@ final class RouteDialers {
     private final Routes routes;
     private final Network network;
     private final List<RouteDialer> dialers = new ArrayList<>();
-    /** How many servers stand behind each configured name. */
-    private final Map<RouteRequest, Integer> behindNames = new HashMap<>();
+    /** The addresses that each configured name had last. */
+    private final Map<RouteRequest, List<InetAddress>> behindNames = new HashMap<>();
 
     private volatile int configuredServers;
     private boolean isStopped;
@@ -50,35 +56,45 @@ final class RouteDialers {
 
     /** One name may stand for all servers of the cluster, and its dialer reaches only one of them, perhaps this one. */
     private void lookUp(RouteRequest named) {
-        if (isStopped || matching(dialer -> dialer.request() == named).isEmpty()) {
-            behindNames.remove(named);
-            countConfigured();
+        if (!isInUse(named)) {
             return;
         }
         LoopContext owner = routes.owner();
         network.addressesOf(owner, named.host())
                 .whenComplete((addresses, failure) -> owner.tryExecute(() -> {
-                    if (failure == null && !isStopped) { // the dialer of the name reports a failure
+                    if (failure == null && isInUse(named)) { // the dialer of the name reports a failure
                         dialEach(named, addresses);
                     }
                     owner.timers().after(LOOKUP_NANOS, () -> lookUp(named));
                 }));
     }
 
+    private boolean isInUse(RouteRequest named) {
+        return !isStopped && !matching(dialer -> dialer.request() == named).isEmpty();
+    }
+
     private void dialEach(RouteRequest named, List<InetAddress> addresses) {
-        // A server may have an address of each family.
-        int ofVersion4 =
-                (int) addresses.stream().filter(Inet4Address.class::isInstance).count();
-        int servers = Math.max(ofVersion4, addresses.size() - ofVersion4);
-        behindNames.put(named, servers);
-        countConfigured();
-        if (servers > 1) {
-            addresses.stream()
-                    .map(address -> named.at(address, false))
-                    .filter(request ->
-                            matching(dialer -> dialer.request().equals(request)).isEmpty())
+        behindNames.put(named, addresses);
+        boolean leadsToSelf = !matching(dialer -> dialer.request() == named && dialer.isFor(routes.introduction().serverId())).isEmpty();
+        if (addresses.size() > 1 || leadsToSelf) {
+            requestsBehind(named)
+                    .filter(request -> matching(dialer -> dialer.request().equals(request)).isEmpty())
                     .forEach(request -> add(request, null, 1).start(0));
         }
+        removeUnnamed();
+        countConfigured();
+    }
+
+    private Stream<RouteRequest> requestsBehind(RouteRequest named) {
+        return behindNames.getOrDefault(named, List.of()).stream().map(address -> named.at(address, false));
+    }
+
+    /** An address that no name has any more may belong to something else by now. */
+    private void removeUnnamed() {
+        Set<RouteRequest> named = behindNames.keySet().stream().flatMap(this::requestsBehind).collect(Collectors.toSet());
+        List<RouteDialer> gone = matching(dialer -> dialer.request().resolved() != null && !named.contains(dialer.request()));
+        gone.forEach(dialer -> dialer.dialer().stop());
+        dialers.removeAll(gone);
     }
 
     /** The server with this id has answered {@code request}. */
@@ -92,7 +108,16 @@ final class RouteDialers {
                 .map(RouteDialer::server)
                 .distinct()
                 .count();
-        configuredServers = behindNames.values().stream().reduce(listed, Math::max);
+        // A server may have an address of each family.
+        configuredServers = Math.max(listed, Math.max(countBehindNames(Inet4Address.class), countBehindNames(Inet6Address.class)));
+    }
+
+    private int countBehindNames(Class<? extends InetAddress> family) {
+        Set<InetSocketAddress> servers = new HashSet<>();
+        behindNames.forEach((named, addresses) -> addresses.stream()
+                .filter(family::isInstance)
+                .forEach(address -> servers.add(new InetSocketAddress(address, named.port()))));
+        return servers.size();
     }
 
     /** How many servers the configuration names; one that is named twice counts once when it has answered. Any thread. */
@@ -106,6 +131,8 @@ final class RouteDialers {
                 matching(dialer -> dialer.request().isConfigured() && !configured.contains(dialer.request()));
         gone.forEach(dialer -> dialer.dialer().stop());
         dialers.removeAll(gone);
+        behindNames.keySet().retainAll(configured);
+        removeUnnamed();
         return gone;
     }
 

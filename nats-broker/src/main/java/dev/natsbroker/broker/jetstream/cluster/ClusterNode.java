@@ -92,9 +92,14 @@ public final class ClusterNode {
         return member;
     }
 
-    /** Whether the store belongs to a cluster that is not that of a hub. Thread-safe. */
-    public boolean hasOwnCluster() {
-        return identity.charter() != null && !identity.isExtension();
+    /** Whether the store belongs to a cluster. Thread-safe. */
+    public boolean hasCluster() {
+        return identity.charter() != null;
+    }
+
+    /** Whether that is the cluster of this server's hub. Thread-safe. */
+    public boolean isExtension() {
+        return identity.isExtension();
     }
 
     /** Repeats and waits on the time between servers. */
@@ -252,7 +257,7 @@ public final class ClusterNode {
 
     private static String reasonToWait(Surroundings around) {
         if (around.awaitsHub()) {
-            return "waits for the JetStream cluster of its hub: check the leaf node connection of the system account, or set"
+            return "waits for the JetStream cluster of its hub: check the leaf node connection of the system account and that the domain is the same, or set"
                     + " extension_hint: no_extend to run JetStream apart";
         }
         return "waits for the other servers to found its cluster, " + around.connected() + " of " + around.expected()

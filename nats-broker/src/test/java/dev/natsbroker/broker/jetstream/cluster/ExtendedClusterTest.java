@@ -155,4 +155,34 @@ class ExtendedClusterTest {
         cluster.connect("L2").publish("edge", 1, 2);
         assertThat(codeOf(cluster.connect("S1").api("STREAM.INFO.edge", ""))).isEqualTo(10059);
     }
+
+    @Test
+    void shouldFollowTheServersNextToItWithAnEmptyStore() {
+        startLeafCluster("extension_hint: no_extend");
+        awaitHealthy("L1", "L2");
+        cluster.connect("L1").create("edge", 2, "");
+
+        startLeafNode("L3", "S3", "", "cluster { name: EDGE, listen: \"127.0.0.1:-1\", routes: [\"%s\", \"%s\"] }"
+                .formatted(cluster.server("L1").clusterUri(), cluster.server("L2").clusterUri()));
+
+        awaitHealthy("L3");
+        assertThat(cluster.page("L3", "/jsz").at("/meta_cluster/leader").asString("L")).startsWith("L");
+        cluster.connect("L3").create("later", 1, "");
+        assertThat(codeOf(cluster.connect("S1").api("STREAM.INFO.later", ""))).isEqualTo(10059);
+    }
+
+    @Test
+    void shouldBeRefusedByAHubWithTheHint() {
+        cluster.startWith("S4", """
+                server_name: S4
+                listen: "127.0.0.1:-1"
+                jetstream { store_dir: '%s', extension_hint: no_extend }
+                accounts { APP { users: [{user: app, password: app}] }, SYS { users: [{user: sys, password: sys}] } }
+                system_account: SYS
+                """.formatted(cluster.storeOf("S4")) + cluster.clusterBlock() + HUB);
+
+        startLeafNode("L1", "S4", "extension_hint: will_extend", "");
+
+        cluster.await("the refusal", () -> cluster.log().stream().anyMatch(line -> line.contains("that this server may join")));
+    }
 }

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.message.FastBatchSubject;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -25,6 +26,7 @@ public final class IncomingMessage {
     }
 
     private static final byte[] NOTHING = {};
+    private static final byte[] IMPORTED_REPLY = "_R_.".getBytes(StandardCharsets.US_ASCII);
 
     private final NewMessage message = new NewMessage();
     private final PublishHeaders headers = new PublishHeaders();
@@ -100,15 +102,26 @@ public final class IncomingMessage {
             headers.scan(bytes, offset, length);
         }
         if (headers.has(PublishHeader.REQUEST_INFO)) {
-            importedBatchReply = batchReplyIn(headers.text(PublishHeader.REQUEST_INFO));
+            importedBatchReply = mayBeOfImportedBatch() ? batchReplyIn(headers.text(PublishHeader.REQUEST_INFO)) : null;
             rewrite(edit().remove(PublishHeader.REQUEST_INFO.headerName()));
         }
     }
 
-    private static byte @Nullable [] batchReplyIn(String requestInfo) {
-        if (!requestInfo.contains(FastBatchSubject.SUFFIX)) {
-            return null;
+    /** A service may publish the header again, with a reply subject of its own. */
+    private boolean mayBeOfImportedBatch() {
+        if (replyLength < IMPORTED_REPLY.length || !Subjects.equal(IMPORTED_REPLY, 0, reply, replyOffset, IMPORTED_REPLY.length)) {
+            return false;
         }
+        int start = headers.start(PublishHeader.REQUEST_INFO);
+        for (int length = headers.length(PublishHeader.REQUEST_INFO); length > 0; length--) {
+            if (FastBatchSubject.isAt(headers.bytes(), start, length)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static byte @Nullable [] batchReplyIn(String requestInfo) {
         try {
             JsonNode reply =
                     GoJson.tree(requestInfo.getBytes(StandardCharsets.UTF_8)).path("reply");
