@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The places in a test broker where something can be broken, and what is broken there now. Thread-safe. */
@@ -208,6 +209,11 @@ final class FaultPoints {
         @Override
         public int publish(OutboundMessage message) {
             return lostAcks.isEmpty() || !isLost(account, message) ? publisher.publish(message) : 1;
+        }
+
+        @Override
+        public void showToClients(byte[] subject, Supplier<OutboundMessage> message) {
+            publisher.showToClients(subject, message);
         }
 
         @Override

@@ -50,17 +50,17 @@ final class Leaders {
             } else {
                 Stream.concat(Stream.of(meta), figures.groups().stream())
                         .filter(group ->
-                                hasMajority(group, running.keySet()) && !isReady(group, name, running.keySet()))
+                                hasMajority(group, name, running.keySet()) && !isReady(group, name, running.keySet()))
                         .forEach(group -> problems.add(name + " is not current in group " + group.name()));
             }
         });
         return problems;
     }
 
-    private static boolean hasMajority(ClusterFigures.Group group, Set<String> running) {
+    private static boolean hasMajority(ClusterFigures.Group group, String server, Set<String> running) {
         List<String> members = Stream.concat(
-                        Stream.of(group.leader()), group.replicas().stream().map(PeerInfo::name))
-                .filter(name -> !name.isEmpty())
+                        Stream.of(server), group.replicas().stream().map(PeerInfo::name))
+                .distinct()
                 .toList();
         return members.stream().filter(running::contains).count() > members.size() / 2;
     }

@@ -16,6 +16,7 @@ import dev.natsbroker.broker.jetstream.engine.JetStreamInterceptor;
 import dev.natsbroker.broker.jetstream.engine.LaneFactory;
 import dev.natsbroker.broker.jetstream.engine.ServerNames;
 import dev.natsbroker.broker.jetstream.engine.StorageParts;
+import dev.natsbroker.broker.jetstream.info.ApiBacklog;
 import dev.natsbroker.broker.jetstream.info.ApiStats;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.lane.Lane;
@@ -119,7 +120,8 @@ final class JetStreamService implements JetStreamView {
                     random,
                     log,
                     disk,
-                    StorageParts.standard()));
+                    StorageParts.standard(),
+                    broker.accounts()::systemAccount));
         } catch (IOException | RuntimeException e) {
             defaultStore.close();
             throw e;
@@ -261,6 +263,11 @@ final class JetStreamService implements JetStreamView {
     @Override
     public ApiStats api(String account) {
         return new ApiStats(0, api.total(account), api.errors(account), 0);
+    }
+
+    @Override
+    public ApiBacklog backlog() {
+        return api.backlog();
     }
 
     @Override

@@ -1,46 +1,67 @@
 package dev.natsbroker.broker.events;
 
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.JsonWritable;
 import dev.natsbroker.broker.message.OriginInfo;
+import dev.natsbroker.broker.message.SignedUser;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
  * Who asked for what an advisory tells of.
  *
- * @param origin the sender
- * @param server the server that it is connected to
+ * @param json the object that shows it
  */
-public record ClientInfo(OriginInfo origin, String server) {
-    /** Writes it as the field {@code client}. */
-    void writeField(JsonGenerator json) {
-        json.writeName("client");
-        json.writeStartObject();
-        json.writeStringProperty("start", GoJson.text(origin.start()));
-        json.writeStringProperty("host", origin.host());
-        json.writeNumberProperty("id", origin.id());
-        json.writeStringProperty("acc", origin.account());
-        writeIfGiven(json, "user", origin.user());
-        writeIfGiven(json, "name", origin.name());
-        writeIfGiven(json, "lang", origin.language());
-        writeIfGiven(json, "ver", origin.version());
-        if (origin.roundTripNanos() != 0) {
-            json.writeNumberProperty("rtt", origin.roundTripNanos());
-        }
-        json.writeStringProperty("server", server);
-        json.writeStringProperty("kind", "Client");
-        json.writeStringProperty("client_type", origin.type());
-        json.writeEndObject();
+public record ClientInfo(String json) {
+    /**
+     * A client of this server.
+     *
+     * @param served the account whose API was asked: another one than the client's if that imports it
+     * @param cluster the name of the server's cluster; empty if it has none
+     */
+    public static ClientInfo of(OriginInfo client, String served, String server, String cluster) {
+        return new ClientInfo(GoJson.compactText((JsonWritable) json -> {
+            json.writeStartObject();
+            json.writeStringProperty("start", GoJson.text(client.start()));
+            json.writeStringProperty("host", client.host());
+            json.writeNumberProperty("id", client.id());
+            json.writeStringProperty("acc", client.account());
+            writeIfGiven(json, "svc", served.equals(client.account()) ? null : served);
+            writeIfGiven(json, "user", client.user());
+            writeIfGiven(json, "name", client.name());
+            writeIfGiven(json, "lang", client.language());
+            writeIfGiven(json, "ver", client.version());
+            if (client.roundTripNanos() != 0) {
+                json.writeNumberProperty("rtt", client.roundTripNanos());
+            }
+            json.writeStringProperty("server", server);
+            writeIfGiven(json, "cluster", cluster);
+            writeToken(json, client.signed());
+            json.writeStringProperty("kind", "Client");
+            json.writeStringProperty("client_type", client.type());
+            json.writeEndObject();
+        }));
     }
 
-    /** Writes the field, empty if nothing is known of the sender. */
-    static void writeField(JsonGenerator json, @Nullable ClientInfo client) {
-        if (client != null) {
-            client.writeField(json);
-        } else {
-            json.writeName("client");
-            json.writeStartObject();
-            json.writeEndObject();
+    /** A sender of which only the account is known: a client of a leaf node, a mirror, a source. */
+    public static ClientInfo ofAccount(String account) {
+        return new ClientInfo("{\"acc\":" + GoJson.compactText(account) + '}');
+    }
+
+    /** Writes it as the field {@code client}. */
+    void writeField(JsonGenerator out) {
+        out.writeName("client");
+        out.writeRawValue(json);
+    }
+
+    /** Without the token itself: everybody in the account may read advisories. */
+    private static void writeToken(JsonGenerator json, @Nullable SignedUser signed) {
+        if (signed != null) {
+            writeIfGiven(json, "issuer_key", signed.issuerKey());
+            writeIfGiven(json, "name_tag", signed.name());
+            if (!signed.tags().isEmpty()) {
+                json.writePOJOProperty("tags", signed.tags());
+            }
         }
     }
 

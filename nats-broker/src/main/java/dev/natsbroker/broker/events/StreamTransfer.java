@@ -25,7 +25,7 @@ public record StreamTransfer(
         @Nullable Instant start,
         @Nullable Instant end,
         long bytes,
-        @Nullable ClientInfo client,
+        ClientInfo client,
         @Nullable String error)
         implements Advisory {
     /** The kinds of events. */
@@ -43,24 +43,23 @@ public record StreamTransfer(
     }
 
     /** A snapshot begins. */
-    public static StreamTransfer snapshotBegins(String stream, JsonWritable state, @Nullable ClientInfo client) {
+    public static StreamTransfer snapshotBegins(String stream, JsonWritable state, ClientInfo client) {
         return new StreamTransfer(Step.SNAPSHOT_CREATE, stream, state, null, null, 0, client, null);
     }
 
     /** A snapshot ends. */
     public static StreamTransfer snapshotEnds(
-            String stream, Instant start, Instant end, @Nullable ClientInfo client, @Nullable String error) {
+            String stream, Instant start, Instant end, ClientInfo client, @Nullable String error) {
         return new StreamTransfer(Step.SNAPSHOT_COMPLETE, stream, null, start, end, 0, client, error);
     }
 
     /** A restore begins. */
-    public static StreamTransfer restoreBegins(String stream, @Nullable ClientInfo client) {
+    public static StreamTransfer restoreBegins(String stream, ClientInfo client) {
         return new StreamTransfer(Step.RESTORE_CREATE, stream, null, null, null, 0, client, null);
     }
 
     /** A restore ends. */
-    public static StreamTransfer restoreEnds(
-            String stream, Instant start, Instant end, long bytes, @Nullable ClientInfo client) {
+    public static StreamTransfer restoreEnds(String stream, Instant start, Instant end, long bytes, ClientInfo client) {
         return new StreamTransfer(Step.RESTORE_COMPLETE, stream, null, start, end, bytes, client, null);
     }
 
@@ -86,7 +85,7 @@ public record StreamTransfer(
         if (step == Step.RESTORE_COMPLETE) {
             json.writeNumberProperty("bytes", bytes);
         }
-        ClientInfo.writeField(json, client);
+        client.writeField(json);
         if (error != null) {
             json.writeStringProperty("error", error);
         }

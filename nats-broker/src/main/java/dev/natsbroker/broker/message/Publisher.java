@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.message;
 
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +11,12 @@ import org.jspecify.annotations.Nullable;
 public interface Publisher {
     /** Delivers {@code message}; returns how many receivers took it. */
     int publish(OutboundMessage message);
+
+    /**
+     * Delivers a message to this server's clients that subscribe to {@code subject} outside of queue groups, and to nothing that might act on it:
+     * no service, no other server, no other account. It is made only if there is such a client.
+     */
+    default void showToClients(byte[] subject, Supplier<OutboundMessage> message) {}
 
     /** Whether anybody listens to {@code subject}. */
     boolean hasInterest(byte[] subject, int offset, int length);

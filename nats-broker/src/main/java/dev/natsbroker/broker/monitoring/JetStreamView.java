@@ -2,6 +2,7 @@ package dev.natsbroker.broker.monitoring;
 
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
+import dev.natsbroker.broker.jetstream.info.ApiBacklog;
 import dev.natsbroker.broker.jetstream.info.ApiStats;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,16 @@ public interface JetStreamView extends FirstJetStreamView {
     /** Requests of one account since the start; its level is 0, as nats-server shows it. */
     @Override
     ApiStats api(String account);
+
+    /**
+     * Requests to the API that are not answered yet.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default ApiBacklog backlog() {
+        return new ApiBacklog(0, 0, 0);
+    }
 
     /**
      * The server's part in a JetStream cluster; null if it stands alone.

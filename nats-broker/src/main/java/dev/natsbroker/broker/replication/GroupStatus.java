@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param voters the names of the servers that vote; this server is among them only if its present replica does
  * @param followers how far the other voters are; only the leader knows
  * @param trouble why this replica takes no part at the moment, with advice for the operator; null if it does
+ * @param stored what its log holds
  */
 public record GroupStatus(
         long term,
@@ -20,10 +21,11 @@ public record GroupStatus(
         long committed,
         Set<String> voters,
         List<Follower> followers,
-        @Nullable String trouble) {
+        @Nullable String trouble,
+        Stored stored) {
 
     /** Of a replica whose log is not open. */
-    public static final GroupStatus UNKNOWN = new GroupStatus(0, null, -1, Set.of(), List.of(), null);
+    public static final GroupStatus UNKNOWN = new GroupStatus(0, null, -1, Set.of(), List.of(), null, Stored.NOTHING);
 
     /**
      * Another voter as the leader sees it.
@@ -33,4 +35,17 @@ public record GroupStatus(
      * @param silentNanos the time since it answered last
      */
     public record Follower(String server, long lag, long silentNanos) {}
+
+    /**
+     * What a replica has on its disk.
+     *
+     * @param first the index of the first entry that is not forgotten
+     * @param last the last entry; before {@code first} if there is none
+     * @param bytes the size of the entries
+     * @param votedFor the server that has its vote in the present term; empty for none
+     */
+    public record Stored(long first, LogMark last, long bytes, String votedFor) {
+        /** Of a log that is not open. */
+        public static final Stored NOTHING = new Stored(0, LogMark.START, 0, "");
+    }
 }

@@ -1,11 +1,15 @@
 package dev.natsbroker.broker.routing;
 
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
+import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.subject.Matches;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes to the subscribers of an account by a router. Owned by the router's thread. */
@@ -24,6 +28,19 @@ public final class RoutedPublisher implements Publisher {
     @Override
     public int publish(OutboundMessage message) {
         return router.publish(message.view(), routes, MessageSource.SYSTEM);
+    }
+
+    @Override
+    public void showToClients(byte[] subject, Supplier<OutboundMessage> message) {
+        Matches<Subscription> matches = routes.find(subject, 0, subject.length).matches();
+        OutboundMessage made = null;
+        for (int i = 0; i < matches.plainCount(); i++) {
+            MessageSink sink = matches.plain(i).sink();
+            if (sink.isReceiver() && !sink.isInternal()) {
+                made = made == null ? message.get() : made;
+                sink.deliver(made.view(), matches.plain(i), router.batch());
+            }
+        }
     }
 
     @Override

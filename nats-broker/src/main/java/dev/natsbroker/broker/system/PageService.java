@@ -38,6 +38,8 @@ enum PageService {
                     .flags("accounts", "streams", "config", "raft")
                     .flag("consumer", "consumers", "true")
                     .flag("direct_consumer", "direct-consumers", "true")
+                    .flag("leader_only", "leader-only", "true")
+                    .flag("stream_leader_only", "stream-leader-only", "true")
                     .numbers("offset", "limit")),
     HEALTHZ(
             "/healthz",
@@ -49,7 +51,7 @@ enum PageService {
     EXPVARZ("/debug/vars", new Table("ExpvarzEventOptions")),
     IPQUEUESZ("/ipqueuesz", new Table("IpqueueszEventOptions").flags("all").text("filter", "queues")),
     PROFILEZ("/profilez", new Table("ProfilezEventOptions").text("name", "name").numbers("debug", "duration")),
-    RAFTZ("/raftz", new Table("RaftzEventOptions")),
+    RAFTZ("/raftz", new Table("RaftzEventOptions").text("account", "acc").text("group", "group")),
     /** The traffic of accounts, which servers are asked for by the account's name. */
     STATZ(
             "/accstatz",

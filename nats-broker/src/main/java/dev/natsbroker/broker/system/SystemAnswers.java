@@ -11,8 +11,10 @@ import dev.natsbroker.broker.message.OriginInfo;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.Page;
 import dev.natsbroker.broker.monitoring.Pages;
+import dev.natsbroker.broker.monitoring.jetstream.JszSource;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -148,7 +150,8 @@ final class SystemAnswers {
         if (!all) {
             options.put("acc", account);
         }
-        Answer answer = read(service, options);
+        options.put("leader-only", "false"); // every server shows its part of an account
+        Answer answer = Objects.requireNonNull(read(service, options));
         JsonNode data = answer.data();
         if (data == null || answer.code() != 0) {
             return encoded(answer);
@@ -167,7 +170,8 @@ final class SystemAnswers {
         return details.isEmpty() ? Answer.noData("account \"" + account + "\" not found") : Answer.of(details.get(0));
     }
 
-    private Answer read(PageService service, RequestOptions options) {
+    /** Null if another server answers. */
+    private @Nullable Answer read(PageService service, RequestOptions options) {
         if (service == PageService.RAFTZ && !view.options().hasJetStreamCluster()) {
             return Answer.of(JsonNodeFactory.instance.objectNode()); // a lone server has no groups
         }
@@ -175,6 +179,9 @@ final class SystemAnswers {
             return Profile.read(pages.get(), options.query());
         }
         Page page = pages.get().render(service.path(), options.query());
+        if (JszSource.NOT_LEADER.equals(page)) {
+            return null;
+        }
         if (page == null || !page.contentType().startsWith(Page.JSON)) {
             return Answer.noData(
                     page == null ? "no such page" : new String(page.body(), StandardCharsets.UTF_8).strip());

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** An archive is a client's input: a restore gets no more than a publisher or a request for a consumer would. */
 class RestoreLimitsTest {
@@ -128,6 +129,53 @@ class RestoreLimitsTest {
                         .path(storage.equals("file") ? "storage" : "memory")
                         .asLong())
                 .isEqualTo(client.state("S").path("bytes").asLong());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"file, 10047", "memory, 10028"})
+    void shouldNotBeginARestoreThatCannotBeReserved(String storage, int code) {
+        start("", "max_mem: 64KB, max_file: 64KB");
+
+        JsonNode answer = client.apiJson(
+                "STREAM.RESTORE.S", "{'config':{'name':'S','max_bytes':100000,'storage':'" + storage + "'}}");
+
+        assertThat(answer.at("/error/err_code").asInt(0)).isEqualTo(code);
+    }
+
+    @Test
+    void shouldNotBeginToRestoreOneStreamTooMany() {
+        start("", "");
+        IntStream.range(0, 10).forEach(i -> client.stream("T" + i, "'storage':'memory'"));
+
+        JsonNode answer = client.apiJson("STREAM.RESTORE.S", "{'config':{'name':'S'}}");
+
+        assertThat(answer.at("/error/err_code").asInt(0)).isEqualTo(10027);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"100000", "9223372036854775807", "18446744073709551615"})
+    void shouldRefuseAnArchiveThatAnnouncesTooManyBytes(String bytes) {
+        start("", "max_file: 64KB");
+        ArchiveWriter archive = new ArchiveWriter();
+        archive.add(ArchiveEntry.file(ArchiveEntry.STATE, 1, bytes("{'bytes':" + bytes + "}")));
+        archive.end();
+        String subject = client.apiJson("STREAM.RESTORE.S", "{'config':{'subjects':['S.>']}}")
+                .path("deliver_subject")
+                .asString();
+
+        assertThat(send(subject, archive.take()) + send(subject, new byte[0])).contains("\"err_code\":10047");
+    }
+
+    @Test
+    void shouldLeaveOutTheConsumerOfAMirrorThatAnArchiveOfTheLastReleaseHolds() {
+        assumeFalse(TestServer.isReference(), "nats-server refuses such an archive");
+        start("", "");
+
+        String answer = restore("file", List.of(consumer("a", ""), consumer("JS_MIRROR_b", ",'direct':true")));
+
+        assertThat(answer).contains("\"consumer_count\":1");
+        assertThat(client.apiJson("CONSUMER.INFO.S.JS_MIRROR_b", "").has("error"))
+                .isTrue();
     }
 
     @Test

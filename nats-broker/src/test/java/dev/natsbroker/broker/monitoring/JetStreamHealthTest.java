@@ -2,12 +2,19 @@ package dev.natsbroker.broker.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.config.BrokerOptionsBuilder;
+import dev.natsbroker.broker.config.ConfigLoader;
+import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblem;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
 import dev.natsbroker.broker.monitoring.jetstream.LaneInquiry;
 import dev.natsbroker.broker.monitoring.jetstream.StreamFigures;
 import dev.natsbroker.broker.runtime.Await;
+import io.nats.client.Connection;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+import io.nats.client.Subscription;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -101,6 +108,10 @@ class JetStreamHealthTest {
             assertThat(problem.path("stream").asString()).isEqualTo("S");
             assertThat(problem.path("detail").asString()).contains("[" + damaged.getParent() + "]");
             assertThat(damaged).hasContent("garbage");
+            try (WireClient client = broker.connect()) {
+                assertThat(client.request("$JS.API.STREAM.LIST", ""))
+                        .contains("\"streams\":[],\"missing\":[\"S\"],\"offline\":{\"S\":\"its files are damaged");
+            }
         }
     }
 
@@ -165,6 +176,48 @@ class JetStreamHealthTest {
                 broker.clock().advance(Duration.ofSeconds(1));
                 return broker.get("/healthz").statusCode() == 200;
             });
+        }
+    }
+
+    @Test
+    void shouldAdviseTheSystemAccountOfAFullDisk() throws Exception {
+        SimulatedDisk disk = new SimulatedDisk(1);
+        String accounts = """
+                accounts {
+                  A { jetstream: enabled, users: [{user: a, password: a}] }
+                  SYS { users: [{user: s, password: s}] }
+                }
+                system_account: SYS
+                no_auth_user: a
+                """;
+        UnaryOperator<BrokerOptionsBuilder> withAccounts = plain ->
+                ConfigLoader.ofProcess(MappingCheck.NONE).loadText(accounts, plain.build()).options().toBuilder();
+        try (MonitoredBroker broker = MonitoredBroker.startWithJetStream(folder, withAccounts, disk);
+                WireClient client = broker.connect()) {
+            // given
+            Connection system = Nats.connect(Options.builder()
+                    .server(broker.broker().clientUri().toString())
+                    .userInfo("s", "s")
+                    .noReconnect()
+                    .build());
+            Subscription advisories = system.subscribe("$JS.EVENT.ADVISORY.SERVER.OUT_OF_STORAGE");
+            system.flush(Await.LIMIT);
+            client.request("$JS.API.STREAM.CREATE.S", STREAM);
+            disk.capacity(disk.usedBytes());
+
+            // when
+            for (int i = 0; i < 10; i++) {
+                client.send("PUB s 900000\r\n" + "x".repeat(900_000) + "\r\n");
+            }
+            Await.until("the advisory", () -> {
+                broker.clock().advance(Duration.ofSeconds(1));
+                return advisories.getPendingMessageCount() > 0;
+            });
+
+            // then
+            assertThat(advisories.nextMessage(Await.LIMIT).getData()).asString().contains("server_out_of_space");
+            disk.capacity(Long.MAX_VALUE);
+            system.close();
         }
     }
 

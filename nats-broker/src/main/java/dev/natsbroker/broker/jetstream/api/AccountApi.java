@@ -7,7 +7,6 @@ import dev.natsbroker.broker.jetstream.engine.StorageUsage;
 import dev.natsbroker.broker.jetstream.info.AccountInfo;
 import dev.natsbroker.broker.jetstream.info.AccountLimits;
 import dev.natsbroker.broker.jetstream.info.AccountTier;
-import dev.natsbroker.broker.jetstream.info.ApiStats;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import java.util.List;
 import java.util.Map;
@@ -48,11 +47,10 @@ final class AccountApi {
         JetStreamAccountOptions limits = request.account().resources().limits();
         Map<String, AccountTier> tiers = new TreeMap<>();
         limits.tiers().forEach((name, tier) -> tiers.put(name, meter.read(name, limits(tier))));
-        ServedAccount served = request.served();
         AccountInfo info = new AccountInfo(
                 meter.read(null, tiers.isEmpty() ? limits(limits) : OF_TIERS),
                 Objects.requireNonNullElse(context.options().domain(), ""),
-                new ApiStats(ApiLevel.CURRENT, served.total(), served.errors(), 0),
+                request.account().resources().totals().api(ApiLevel.CURRENT),
                 tiers);
         return CompletableFuture.completedFuture(
                 ApiResponse.of("account_info_response").inline(info).build());

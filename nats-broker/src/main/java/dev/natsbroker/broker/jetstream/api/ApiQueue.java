@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.config.JetStreamOptions;
+import dev.natsbroker.broker.jetstream.info.ApiBacklog;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.message.MessageOrigin;
 import java.util.ArrayDeque;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -91,6 +93,9 @@ final class ApiQueue {
     private final Map<Object, Sender> senders = new IdentityHashMap<>();
     private final Deque<Sender> turns = new ArrayDeque<>();
     private final Load all = new Load();
+    private final AtomicInteger waitingInfos = new AtomicInteger();
+    private final AtomicInteger waitingOthers = new AtomicInteger();
+    private final AtomicInteger running = new AtomicInteger();
     private boolean isBeginning;
 
     /** @param work begins what is its turn; {@link #finished} is called once for each */
@@ -119,6 +124,7 @@ final class ApiQueue {
         all.add(entry, 1);
         sender.load.add(entry, 1);
         sender.waiting.add(entry);
+        waitingLike(entry).incrementAndGet();
         giveTurn(sender);
         beginNext();
         return true;
@@ -168,6 +174,8 @@ final class ApiQueue {
             return true; // it gets a turn when one of its own is finished
         }
         sender.waiting.remove();
+        waitingLike(entry).decrementAndGet();
+        running.incrementAndGet();
         entry.weight = weight;
         all.running += weight;
         sender.load.running += weight;
@@ -200,6 +208,7 @@ final class ApiQueue {
      */
     void finished(Entry entry, long pauseNanos) {
         Sender sender = entry.sender;
+        running.decrementAndGet();
         all.add(entry, -1);
         sender.load.add(entry, -1);
         release(entry, entry.weight);
@@ -222,6 +231,15 @@ final class ApiQueue {
             giveTurn(sender);
             beginNext();
         });
+    }
+
+    private AtomicInteger waitingLike(Entry entry) {
+        return entry.endpoint.isInfo() ? waitingInfos : waitingOthers;
+    }
+
+    /** What monitoring shows; any thread may ask. */
+    ApiBacklog backlog() {
+        return new ApiBacklog(waitingOthers.get(), waitingInfos.get(), running.get());
     }
 
     /** How many requests wait or are worked on. */

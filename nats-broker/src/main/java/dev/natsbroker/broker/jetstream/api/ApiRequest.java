@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.api;
 
+import dev.natsbroker.broker.events.Advisory;
 import dev.natsbroker.broker.events.ClientInfo;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
@@ -13,6 +14,7 @@ import dev.natsbroker.broker.message.MessageOrigin;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -36,6 +38,7 @@ final class ApiRequest {
     private final byte[] body;
     private final @Nullable MessageOrigin origin;
     private final CompletableFuture<Integer> answerBytes = new CompletableFuture<>();
+    private @Nullable CompletableFuture<ClientInfo> client;
 
     ApiRequest(ServedAccount served, Message message) {
         byte[] bytes = message.buffer();
@@ -160,10 +163,17 @@ final class ApiRequest {
         return origin;
     }
 
-    /** Who asks, as advisories show it; null if it is not known. */
-    @Nullable
-    ClientInfo client() {
-        return origin == null ? null : new ClientInfo(origin.describe(), served.serverName());
+    /** Who asks, as advisories show it; {@code search} is called the first time only. */
+    CompletableFuture<ClientInfo> client(Function<ApiRequest, CompletableFuture<ClientInfo>> search) {
+        if (client == null) {
+            client = search.apply(this);
+        }
+        return client;
+    }
+
+    /** Publishes an advisory that names who asks. */
+    void advise(Function<ClientInfo, Advisory> advisory) {
+        served.reports().advise(this, advisory);
     }
 
     /** A handler completes this, on any lane, if it knows about how large its answer is long before it may give it. */

@@ -137,11 +137,19 @@ final class CatalogApi {
                         StreamListApi.SUBJECTS_MAX,
                         stream -> stream.config().subjects().size());
         ClusterMember member = ClusterEndpoints.memberOf(node);
-        return inquiries().listed(page.items()).thenApplyAsync(infos -> listOf(page, infos, member), context.writer());
+        return inquiries()
+                .listed(page.items())
+                .thenCompose(infos -> inquiries()
+                        .offline(page.items().stream()
+                                .filter(stream ->
+                                        !infos.containsKey(stream.config().name()))
+                                .toList())
+                        .thenApplyAsync(offline -> listOf(page, infos, offline, member), context.writer()));
     }
 
     /** A stream whose servers are offline is both shown and missing, as with nats-server. */
-    private static ApiResponse listOf(Page<StreamRecord> page, Map<String, String> infos, ClusterMember member) {
+    private static ApiResponse listOf(
+            Page<StreamRecord> page, Map<String, String> infos, Map<String, String> offline, ClusterMember member) {
         StringJoiner shown = new StringJoiner(",", "\"streams\":[", "]");
         List<String> missing = new ArrayList<>();
         for (StreamRecord stream : page.items()) {
@@ -159,6 +167,7 @@ final class CatalogApi {
                 .members(page.members())
                 .members(shown.toString())
                 .optional("missing", missing.isEmpty() ? null : missing)
+                .optional("offline", offline.isEmpty() ? null : offline)
                 .build();
     }
 
@@ -184,8 +193,8 @@ final class CatalogApi {
             return new AccountTier(
                     tier.used(usage, true),
                     tier.used(usage, false),
-                    tier.reserved(streams, true),
-                    tier.reserved(streams, false),
+                    tier.maxBytes(streams, true),
+                    tier.maxBytes(streams, false),
                     tier.count(streams),
                     tier.consumers(usage),
                     limits);

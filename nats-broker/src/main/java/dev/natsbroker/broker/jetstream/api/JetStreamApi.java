@@ -5,6 +5,7 @@ import dev.natsbroker.broker.events.ApiAudit;
 import dev.natsbroker.broker.events.ApiLimitReached;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
+import dev.natsbroker.broker.jetstream.info.ApiBacklog;
 import dev.natsbroker.broker.jetstream.info.ApiStats;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
@@ -34,6 +35,8 @@ public final class JetStreamApi {
     private final ApiQueue queue;
     private final ApiTable systemTable;
     private final @Nullable ClusterDispatch cluster;
+    private final RequestReports reports;
+    private @Nullable ServedAccount systemAccount;
     private long dropped;
 
     /**
@@ -53,6 +56,7 @@ public final class JetStreamApi {
                 new ApiTable(node == null ? ApiEndpoints.all(context) : ClusterEndpoints.ofAccounts(context, node));
         this.systemTable = new ApiTable(node == null ? List.of() : ClusterEndpoints.ofSystem(context, node));
         this.cluster = node == null ? null : new ClusterDispatch(context, node, this::enqueue);
+        this.reports = new RequestReports(context.serverName(), node);
         this.system = new SystemApi(this::accountNamed);
         this.queue = new ApiQueue(context.lane(), context.options(), this::begin);
         context.lane().requireCurrent();
@@ -61,12 +65,12 @@ public final class JetStreamApi {
 
     /** Serves an account with JetStream. */
     public void serve(Account core, JetStreamAccount account) {
-        serve(new ServedAccount(context, core, account, publishers.apply(core)));
+        serve(new ServedAccount(context, core, account, publishers.apply(core), reports));
     }
 
     /** Tells an account that it has no JetStream. */
     public void serveWithout(Account core) {
-        serve(new ServedAccount(context, core, null, publishers.apply(core)));
+        serve(new ServedAccount(context, core, null, publishers.apply(core), reports));
     }
 
     private void serve(ServedAccount account) {
@@ -76,6 +80,7 @@ public final class JetStreamApi {
         ApiSink sink = new ApiSink(
                 context.intake().sinkOf(new AccountReceiver(this, account)),
                 account.account() != null || account.isSystem());
+        systemAccount = account.isSystem() ? account : systemAccount;
         List<String> subjects = cluster == null || account.account() == null ? List.of(">") : ClusterEndpoints.SUBJECTS;
         subjects.forEach(subject -> account.subscribe(ApiRequest.PREFIX + subject, sink));
     }
@@ -102,7 +107,13 @@ public final class JetStreamApi {
             total += account.total();
             errors += account.errors();
         }
-        return new ApiStats(ApiLevel.CURRENT, total, errors, 0);
+        ApiBacklog backlog = backlog();
+        return new ApiStats(ApiLevel.CURRENT, total, errors, backlog.waiting() + backlog.running());
+    }
+
+    /** What is not answered yet; any thread may ask. */
+    public ApiBacklog backlog() {
+        return queue.backlog();
     }
 
     /** How many requests of an account were answered; any thread may ask. */
@@ -143,6 +154,7 @@ public final class JetStreamApi {
         if (request.served().isSystem()) {
             receiveBySystem(request);
         } else {
+            reports.arrived(request, systemAccount);
             take(request);
         }
     }
@@ -258,13 +270,12 @@ public final class JetStreamApi {
     private void audit(ApiRequest request, ApiResponse response) {
         ServedAccount account = request.served();
         if (account.advisories().isWanted(ApiAudit.SUBJECT)) {
-            account.advisories()
-                    .publish(new ApiAudit(
-                            context.serverName(),
-                            request.client(),
-                            request.subject(),
-                            new String(request.body(), StandardCharsets.UTF_8),
-                            new String(response.json(), StandardCharsets.UTF_8)));
+            request.advise(client -> new ApiAudit(
+                    context.serverName(),
+                    client,
+                    request.subject(),
+                    new String(request.body(), StandardCharsets.UTF_8),
+                    new String(response.json(), StandardCharsets.UTF_8)));
         }
     }
 

@@ -42,6 +42,9 @@ final class RestoreApi {
         request.requireBody();
         RestoreRequest wanted = request.read(RestoreRequest.FIELDS, new RestoreRequest());
         String name = request.token(STREAM);
+        if (wanted.config.name().isEmpty()) {
+            wanted.config = wanted.config.toBuilder().name(name).build();
+        }
         if (!wanted.config.name().equals(name)) {
             throw JetStreamError.STREAM_MISMATCH.toException();
         }

@@ -10,6 +10,7 @@ import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamInfos;
 import dev.natsbroker.broker.jetstream.engine.StreamRestore;
 import dev.natsbroker.broker.jetstream.info.StreamInfo;
+import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
@@ -78,7 +79,7 @@ final class RestoreReceiver {
     /** Begins; returns the subject for the pieces. */
     String begin() {
         subscription = request.served().subscribe(subject, this::receive);
-        request.served().advisories().publish(StreamTransfer.restoreBegins(name, request.client()));
+        request.advise(client -> StreamTransfer.restoreBegins(name, client));
         restartTimer();
         return subject;
     }
@@ -99,9 +100,8 @@ final class RestoreReceiver {
         if (subscription != null) {
             request.served().unsubscribe(subscription);
         }
-        request.served()
-                .advisories()
-                .publish(StreamTransfer.restoreEnds(name, start, context.clock().now(), bytes, request.client()));
+        Instant end = context.clock().now();
+        request.advise(client -> StreamTransfer.restoreEnds(name, start, end, bytes, client));
     }
 
     private void receive(Message message) {
@@ -142,6 +142,8 @@ final class RestoreReceiver {
             for (ArchiveEntry entry = archive.next(); entry != null; entry = archive.next()) {
                 if (entry.isMessage()) {
                     messages.add(messageOf(entry));
+                } else if (entry.text().equals(ArchiveEntry.STATE)) {
+                    restore.requireRoomFor(StreamState.read(entry.payload()).bytes());
                 } else if (entry.text().startsWith(ArchiveEntry.CONSUMERS)) {
                     restore.add(
                             entry.text().substring(ArchiveEntry.CONSUMERS.length()),

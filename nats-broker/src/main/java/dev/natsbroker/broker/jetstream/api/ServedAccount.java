@@ -12,6 +12,7 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.Matches;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
@@ -30,12 +31,19 @@ final class ServedAccount {
     private final Publisher publisher;
     private final OutboundMessage outbound = new OutboundMessage();
     private final AdvisoryPublisher advisories;
+    private final RequestReports reports;
     private final List<Subscription> subscriptions = new ArrayList<>();
     private final LongAdder total = new LongAdder();
     private final LongAdder errors = new LongAdder();
 
     /** Serves {@code core}; {@code account} is null if it has no JetStream. */
-    ServedAccount(ApiContext context, Account core, @Nullable JetStreamAccount account, Publisher publisher) {
+    ServedAccount(
+            ApiContext context,
+            Account core,
+            @Nullable JetStreamAccount account,
+            Publisher publisher,
+            RequestReports reports) {
+        this.reports = reports;
         this.context = context;
         this.core = core;
         this.account = account;
@@ -66,8 +74,8 @@ final class ServedAccount {
                 .anyMatch(i -> matches.plain(i).sink().isServiceImport());
     }
 
-    String serverName() {
-        return context.serverName();
+    RequestReports reports() {
+        return reports;
     }
 
     /** What becomes of fields that requests should not have. */
@@ -112,6 +120,20 @@ final class ServedAccount {
         return subscription;
     }
 
+    /** Whether somebody subscribes to exactly this subject, on any server. */
+    boolean hasSubscriptionTo(byte[] subject) {
+        Matches<Subscription> matches = core.interest().match(subject, 0, subject.length);
+        return IntStream.range(0, matches.plainCount())
+                .anyMatch(i -> Arrays.equals(matches.plain(i).subject(), subject));
+    }
+
+    /** Has {@code onChange} called on the control lane when subscriptions to a subject come or go, until the result is run. */
+    Runnable watchInterest(byte[] subject, Runnable onChange) {
+        Runnable toLane = () -> context.lane().execute(onChange);
+        core.interest().watch(subject, toLane);
+        return () -> core.interest().unwatch(subject, toLane);
+    }
+
     void unsubscribe(Subscription subscription) {
         core.interest().remove(subscription);
         subscriptions.remove(subscription);
@@ -128,6 +150,9 @@ final class ServedAccount {
         total.increment();
         if (isError) {
             errors.increment();
+        }
+        if (account != null) {
+            account.resources().totals().countRequest(isError);
         }
     }
 

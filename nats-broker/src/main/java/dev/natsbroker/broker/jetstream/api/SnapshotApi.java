@@ -98,7 +98,10 @@ final class SnapshotApi {
     private static Contents contents(StreamConsumers consumers, boolean withConsumers) {
         Map<String, ConsumerArchive> archives = new LinkedHashMap<>();
         if (withConsumers) {
-            consumers.all().forEach(consumer -> archives.put(consumer.name(), consumer.archive()));
+            // Mirrors and sources make their direct consumers again, and no server restores one.
+            consumers.all().stream()
+                    .filter(consumer -> !consumer.config().direct())
+                    .forEach(consumer -> archives.put(consumer.name(), consumer.archive()));
         }
         return new Contents(
                 consumers.stream().config(),
@@ -119,7 +122,9 @@ final class SnapshotApi {
         /** The first entries of the archive. Their text is long: not to be asked for on the stream's lane. */
         List<ArchiveEntry> files() {
             List<ArchiveEntry> files = new ArrayList<>();
-            files.add(ArchiveEntry.file(ArchiveEntry.STATE, epochNanos, GoJson.compact(state)));
+            // nats-server reads as many consumers as the state counts.
+            files.add(ArchiveEntry.file(
+                    ArchiveEntry.STATE, epochNanos, GoJson.compact(state.withConsumers(consumers.size()))));
             consumers.forEach((name, archive) ->
                     files.add(ArchiveEntry.file(ArchiveEntry.CONSUMERS + name, epochNanos, archive.toBytes())));
             return files;

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotSender {
     private static final long INTEREST_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long FLOW_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final byte[] NOTHING = {};
 
@@ -43,7 +43,7 @@ final class SnapshotSender {
     private final ByteArrayOutputStream ready = new ByteArrayOutputStream();
     private @Nullable Subscription acks;
     private Timers.@Nullable Timer timer;
-    private long waitedNanos;
+    private @Nullable Runnable watch;
     private int index;
     private long unacknowledged;
     private boolean reading;
@@ -74,22 +74,30 @@ final class SnapshotSender {
 
     /** Begins, once the request is answered. */
     void begin() {
-        request.served()
-                .advisories()
-                .publish(StreamTransfer.snapshotBegins(entry.name(), contents.state(), request.client()));
+        request.advise(client -> StreamTransfer.snapshotBegins(entry.name(), contents.state(), client));
         acks = request.served().subscribe(ackPrefix + ".*.*", this::acknowledged);
         contents.files().forEach(archive::add);
-        awaitInterest();
+        watch = request.served().watchInterest(target, this::interestChanged);
+        timer = context.lane().timers().after(INTEREST_NANOS, this::stopWaiting);
+        interestChanged();
     }
 
-    private void awaitInterest() {
+    /** The wildcard of the requester's inbox is not the receiver: tools subscribe to the subject itself only after the answer. */
+    private void interestChanged() {
+        if (watch != null && request.served().hasSubscriptionTo(target)) {
+            stopWaiting();
+        }
+    }
+
+    /** Behind an import, or for a client that has nothing else, a wildcard is all that can be seen of the receiver. */
+    private void stopWaiting() {
+        Objects.requireNonNull(watch).run();
+        watch = null;
+        context.lane().timers().cancel(timer);
         if (request.served().publisher().hasInterest(target, 0, target.length)) {
             pump();
-        } else if (waitedNanos >= INTEREST_NANOS) {
-            end("408 No Interest", "no interest");
         } else {
-            waitedNanos += LOOK_NANOS;
-            timer = context.lane().timers().after(LOOK_NANOS, this::awaitInterest);
+            end("408 No Interest", "no interest");
         }
     }
 
@@ -200,9 +208,7 @@ final class SnapshotSender {
         }
         byte[] headers = ("NATS/1.0 " + status + "\r\n\r\n").getBytes(StandardCharsets.UTF_8);
         request.served().publish(target, headers, NOTHING);
-        request.served()
-                .advisories()
-                .publish(StreamTransfer.snapshotEnds(
-                        entry.name(), start, context.clock().now(), request.client(), error));
+        Instant end = context.clock().now();
+        request.advise(client -> StreamTransfer.snapshotEnds(entry.name(), start, end, client, error));
     }
 }

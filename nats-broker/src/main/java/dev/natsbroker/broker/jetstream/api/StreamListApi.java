@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.engine.StreamInfos;
 import dev.natsbroker.broker.jetstream.info.StreamInfo;
 import dev.natsbroker.broker.subject.SubjectSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -62,10 +63,11 @@ final class StreamListApi {
     }
 
     private CompletionStage<ApiResponse> list(ApiRequest request) {
-        return page(request, Page.INFOS).thenCompose(this::list);
+        Map<String, String> offline = request.account().offline();
+        return page(request, Page.INFOS).thenCompose(page -> list(page, page.offset() == 0 ? offline : Map.of()));
     }
 
-    private CompletionStage<ApiResponse> list(Page<StreamEntry> streams) {
+    private CompletionStage<ApiResponse> list(Page<StreamEntry> streams, Map<String, String> offline) {
         // A page of streams with very many subjects would be larger than what may wait for a client.
         Page<StreamEntry> page =
                 streams.upTo(SUBJECTS_MAX, entry -> entry.config().subjects().size());
@@ -81,6 +83,8 @@ final class StreamListApi {
                                                 .map(CompletableFuture::join)
                                                 .flatMap(Optional::stream)
                                                 .toList())
+                                .optional("missing", offline.isEmpty() ? null : offline.keySet())
+                                .optional("offline", offline.isEmpty() ? null : offline)
                                 .build(),
                         context.writer());
     }

@@ -1,13 +1,16 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.engine.AccountResources;
+import dev.natsbroker.broker.jetstream.engine.AccountTotals;
 import dev.natsbroker.broker.jetstream.engine.ClusterShare;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.engine.StreamCopy;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.meta.Tier;
 import dev.natsbroker.broker.jetstream.model.StorageType;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.peer.Usage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,6 +52,10 @@ final class AccountShares {
                 all.add(new Usage(account.name(), 1, 0, 0, 0)); // so that the meta leader gets to know the account
             }
             all.addAll(byReplicas.values());
+            AccountTotals totals = account.resources().totals();
+            if (totals.requestsHere() > 0) {
+                all.add(Usage.ofRequests(account.name(), totals.requestsHere(), totals.errorsHere()));
+            }
         }
         return all;
     }
@@ -75,11 +82,23 @@ final class AccountShares {
                     ceilings(resources, usage, true),
                     ceilings(resources, usage, false),
                     consumerCeilings(resources, usage)));
+            report(resources, usage);
         }
         countFollowed();
+        countReserved();
         lookedUpAt.values().removeIf(at -> cluster.pace().hasPassed(LOOKUP_INTERVAL, at));
         byAccount.keySet().forEach(this::lookUp);
         cluster.catalog().accounts().forEach(this::lookUp);
+    }
+
+    private static void report(AccountResources resources, List<Usage> usage) {
+        Tier all = new Tier(resources.limits(), 0);
+        AccountTotals totals = resources.totals();
+        totals.report(new AccountTotals.Reported(
+                all.used(usage, true),
+                all.used(usage, false),
+                usage.stream().mapToLong(Usage::requests).sum() - totals.requestsHere(),
+                usage.stream().mapToLong(Usage::errors).sum() - totals.errorsHere()));
     }
 
     /** Some resolvers fetch an account when a client logs in, which may never happen on the server that leads its streams. */
@@ -114,6 +133,19 @@ final class AccountShares {
             }
         }
         return ceilings;
+    }
+
+    /** Each server of a stream, and each that it moves to, reserves its {@code max_bytes} once. */
+    private void countReserved() {
+        Map<Boolean, Long> bytes = cluster.catalog().streams().stream()
+                .filter(stream -> stream.config().maxBytes() > 0
+                        && stream.sites().stream()
+                                .anyMatch(site -> site.servers().contains(cluster.self())))
+                .map(StreamRecord::config)
+                .collect(Collectors.partitioningBy(
+                        config -> config.storage() == StorageType.MEMORY,
+                        Collectors.summingLong(StreamConfig::maxBytes)));
+        cluster.engine().usage().assignReserved(bytes.getOrDefault(true, 0L), bytes.getOrDefault(false, 0L));
     }
 
     /** Streams that run count for the server by themselves. */

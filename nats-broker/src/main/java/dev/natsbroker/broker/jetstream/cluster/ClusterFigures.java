@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.cluster;
 import dev.natsbroker.broker.jetstream.info.PeerInfo;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -41,10 +42,17 @@ public record ClusterFigures(
      * @param name its name in infos
      * @param leader the server that serves it, empty if none does
      * @param isLeader whether that is this server
+     * @param leaderSince since when it is; null if it is not
      * @param status this server's replica
-     * @param replicas the servers but the leader, which alone knows how far they are
+     * @param replicas the other servers; only the leader knows how far they are
      * @param streams how many streams it holds
      */
     public record Group(
-            String name, String leader, boolean isLeader, ReplicaStatus status, List<PeerInfo> replicas, int streams) {}
+            String name,
+            String leader,
+            boolean isLeader,
+            @Nullable Instant leaderSince,
+            ReplicaStatus status,
+            List<PeerInfo> replicas,
+            int streams) {}
 }

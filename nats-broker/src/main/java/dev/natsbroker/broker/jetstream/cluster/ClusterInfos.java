@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
+import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.info.DesiredCluster;
 import dev.natsbroker.broker.jetstream.info.PeerInfo;
@@ -46,7 +47,13 @@ record ClusterInfos(ClusterContext cluster) {
                         cluster.roster().leaderOf(seat.group().id()), "");
         List<PeerInfo> replicas =
                 replicas(seat.group().servers(), leader, seat.status().log());
-        return new ClusterInfo(clusterName(), nameOf(seat), leader, since, true, "", replicas, desired(key));
+        return new ClusterInfo(
+                clusterName(), nameOf(seat), leader, since, true, trafficAccount(), replicas, desired(key));
+    }
+
+    private String trafficAccount() {
+        Account system = cluster.hosting().setup().systemAccount().get();
+        return system == null ? "" : system.name();
     }
 
     String clusterName() {
@@ -54,16 +61,16 @@ record ClusterInfos(ClusterContext cluster) {
         return self == null ? "" : self.profile().cluster();
     }
 
-    /** The servers but the leader, by name. */
+    /** The other servers by name, as this one sees them; without a leader, this one too. */
     List<PeerInfo> replicas(Collection<String> servers, String leader, GroupStatus status) {
         return servers.stream()
-                .filter(server -> !server.equals(leader))
+                .filter(server -> leader.isEmpty() || !server.equals(cluster.self()))
                 .sorted()
-                .map(server -> peer(server, status))
+                .map(server -> peer(server, leader, status))
                 .toList();
     }
 
-    private PeerInfo peer(String server, GroupStatus status) {
+    private PeerInfo peer(String server, String leader, GroupStatus status) {
         boolean isOnline = cluster.roster().isOnline(server);
         for (GroupStatus.Follower follower : status.followers()) {
             if (follower.server().equals(server)) {
@@ -77,7 +84,9 @@ record ClusterInfos(ClusterContext cluster) {
                         false);
             }
         }
-        return new PeerInfo(server, false, !isOnline, 0, 0, ShortHash.of(server), false);
+        // Only the leader knows how far the followers are.
+        long silentNanos = server.equals(cluster.self()) ? 0 : cluster.roster().silentNanos(server);
+        return new PeerInfo(server, server.equals(leader), !isOnline, silentNanos, 0, ShortHash.of(server), false);
     }
 
     private @Nullable DesiredCluster desired(StreamKey key) {

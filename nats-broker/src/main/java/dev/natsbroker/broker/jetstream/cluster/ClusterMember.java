@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
+import dev.natsbroker.broker.jetstream.engine.ClusterAdvisory;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.info.PeerInfo;
 import dev.natsbroker.broker.jetstream.meta.CatalogChange;
@@ -42,6 +43,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     private final Leadership leadership;
     private final AccountShares shares;
     private final StreamInquiries inquiries;
+    private final RequestClients clients;
     private final ClusterSurvey survey;
     private boolean isRemoved;
     private boolean isClosed;
@@ -73,6 +75,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         this.leadership = new Leadership(cluster, homes, group, metaSeat, this::reviewStreams);
         this.shares = new AccountShares(cluster, groups);
         this.inquiries = new StreamInquiries(cluster, homes, reconciler, groups);
+        this.clients = new RequestClients(cluster);
         this.survey = new ClusterSurvey(cluster, metaSeat, groups, homes, reconciler);
     }
 
@@ -83,6 +86,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         new MoveSource(cluster, homes).start();
         new RequestDrain(cluster).start();
         inquiries.start();
+        clients.start();
         metaSeat.open();
         fenceLocalStreams();
     }
@@ -116,6 +120,11 @@ public final class ClusterMember implements MetaGroup.Listener {
     /** Finds out about streams wherever they run. */
     public StreamInquiries inquiries() {
         return inquiries;
+    }
+
+    /** Finds out who has sent a request. */
+    public RequestClients clients() {
+        return clients;
     }
 
     /** Shows what is known of streams without asking their servers. */

@@ -287,6 +287,7 @@ public final class ClusterNode {
                 parts.consensus(),
                 calls,
                 parts.pace(),
+                setup.clock(),
                 setup.disk(),
                 setup.storage().background(),
                 parts.checkpointBytes(),

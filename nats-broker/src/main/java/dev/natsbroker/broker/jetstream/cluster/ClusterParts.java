@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.events.Advisory;
+import dev.natsbroker.broker.jetstream.engine.ClusterAdvisory;
 import dev.natsbroker.broker.jetstream.peer.Pace;
 import dev.natsbroker.broker.jetstream.peer.Surroundings;
 import dev.natsbroker.broker.replication.Consensus;
@@ -40,5 +41,11 @@ public record ClusterParts(
     public interface Advisories {
         /** Publishes in the account with this name, or in the system account for null. */
         void publish(@Nullable String account, Advisory advisory);
+
+        /** Publishes in an account, and for the operator in the system account. */
+        default void publishWithSystem(String account, ClusterAdvisory advisory) {
+            publish(account, advisory);
+            publish(null, advisory.ofAccount(account));
+        }
     }
 }

@@ -47,7 +47,13 @@ record ClusterSurvey(ClusterContext cluster, Seat meta, Groups groups, Homes hom
                 cluster.roster().leaderOf(seat.group().id()), "");
         List<PeerInfo> replicas = new ClusterInfos(cluster).replicas(servers, leader, status.log());
         return new ClusterFigures.Group(
-                ClusterInfos.nameOf(seat), leader, leader.equals(cluster.self()), status, replicas, streams);
+                ClusterInfos.nameOf(seat),
+                leader,
+                leader.equals(cluster.self()),
+                seat.leaderSince(),
+                status,
+                replicas,
+                streams);
     }
 
     private @Nullable String metaProblem(ClusterFigures.Group group) {

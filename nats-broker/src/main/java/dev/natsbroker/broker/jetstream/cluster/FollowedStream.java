@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
+import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.info.StreamInfo;
 import java.util.List;
 
@@ -8,6 +9,6 @@ import java.util.List;
  *
  * @param account the name of its account
  * @param info what the replica holds
- * @param consumers the names of its consumers
+ * @param consumers how far its consumers have come, by their names
  */
-public record FollowedStream(String account, StreamInfo info, List<String> consumers) {}
+public record FollowedStream(String account, StreamInfo info, List<ConsumerInfo> consumers) {}

@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.disk.Folders;
+import dev.natsbroker.broker.events.OutOfSpace;
+import dev.natsbroker.broker.jetstream.engine.ServerNames;
 import dev.natsbroker.broker.jetstream.group.CommitTimes;
 import dev.natsbroker.broker.jetstream.group.GroupLead;
 import dev.natsbroker.broker.jetstream.group.StreamGroup;
@@ -162,6 +164,10 @@ final class Groups {
                     .warn("JetStream: less than 64 MiB are left for " + cluster.directory()
                             + ": the replicated streams that this server leads"
                             + " refuse messages. Purge or delete what is not needed, or make the disk larger");
+            ServerNames self = cluster.hosting().setup().server();
+            cluster.parts()
+                    .advisories()
+                    .publish(null, new OutOfSpace(self.name(), self.id(), new ClusterInfos(cluster).clusterName()));
         }
         isFull = lacksSpace;
         joined.values().forEach(group -> group.streams.full(lacksSpace));

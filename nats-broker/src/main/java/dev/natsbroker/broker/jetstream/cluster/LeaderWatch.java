@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
+import dev.natsbroker.broker.jetstream.engine.ClusterAdvisory;
 import dev.natsbroker.broker.jetstream.engine.StreamCopy;
 import dev.natsbroker.broker.jetstream.group.FollowerReads;
 import dev.natsbroker.broker.jetstream.group.StreamGroup;
@@ -105,10 +106,10 @@ final class LeaderWatch {
         StreamKey key = Home.keyOf(copy);
         ClusterInfo servers = new ClusterInfos(cluster).ofGroup(key, seat, null);
         ClusterParts.Advisories advisories = cluster.parts().advisories();
-        advisories.publish(key.account(), ClusterAdvisory.quorumLost(key, null, servers));
+        advisories.publishWithSystem(key.account(), ClusterAdvisory.quorumLost(key.name(), null, servers));
         cluster.onControl(copy.ask(copy::consumers))
-                .thenAccept(consumers -> consumers.forEach(each -> advisories.publish(
+                .thenAccept(consumers -> consumers.forEach(each -> advisories.publishWithSystem(
                         key.account(),
-                        ClusterAdvisory.quorumLost(key, each.definition().name(), servers))));
+                        ClusterAdvisory.quorumLost(key.name(), each.definition().name(), servers))));
     }
 }

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
+import dev.natsbroker.broker.events.AssetAction;
 import dev.natsbroker.broker.jetstream.engine.StreamCopy;
 import dev.natsbroker.broker.jetstream.meta.Move;
 import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
@@ -56,8 +57,24 @@ final class MoveTarget {
         running.add(key);
         new Pass(Objects.requireNonNull(MoveDecisions.Stage.of(stream)), stream.site(), target)
                 .run()
+                .thenRun(() -> announceArrival(stream))
                 .exceptionallyCompose(failure -> cluster.pace().pause(PATIENCE, cluster.control()))
                 .thenRunAsync(() -> ended(key), cluster.control());
+    }
+
+    /** A move that an update has caused was announced with that. */
+    private void announceArrival(StreamRecord before) {
+        Move move = Objects.requireNonNull(before.move());
+        StreamRecord now = cluster.catalog().find(before.key());
+        boolean onlyChangesServers = move.origin().equals(before.config())
+                && move.target().isReplicated() == before.site().isReplicated();
+        if (onlyChangesServers && now != null && now.site().equals(move.target())) {
+            cluster.parts()
+                    .advisories()
+                    .publish(
+                            before.account(),
+                            AssetAction.ofStream(before.config().name(), AssetAction.Action.MODIFY));
+        }
     }
 
     private void ended(StreamKey key) {

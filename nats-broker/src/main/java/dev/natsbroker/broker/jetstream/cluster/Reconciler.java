@@ -33,6 +33,7 @@ final class Reconciler {
     private final Set<StreamKey> due = new LinkedHashSet<>();
     private final Set<StreamKey> stepping = new HashSet<>();
     private final Map<StreamKey, String> failures = new ConcurrentHashMap<>();
+    private final Set<StreamKey> broken = new HashSet<>();
     private boolean isStopped;
 
     /** @param onServing is notified when a home has begun to serve its streams */
@@ -71,6 +72,11 @@ final class Reconciler {
         return Map.copyOf(failures);
     }
 
+    /** Whether a stream cannot be set up for a reason that will not pass by itself. */
+    boolean isBroken(StreamKey key) {
+        return broken.contains(key);
+    }
+
     void stop() {
         isStopped = true;
     }
@@ -89,6 +95,7 @@ final class Reconciler {
         CompletableFuture<?> step = steps.next(key);
         if (step == null) {
             failures.remove(key);
+            broken.remove(key);
             seen(key);
             return;
         }
@@ -110,6 +117,9 @@ final class Reconciler {
         boolean isPassing =
                 cause instanceof JetStreamException refusal && refusal.error().is(JetStreamError.CLUSTER_NOT_AVAILABLE)
                         || cause instanceof JournalFailedException;
+        if (!isPassing) {
+            broken.add(key);
+        }
         String text = String.valueOf(cause.getMessage());
         if (!text.equals(failures.put(key, text)) && !isPassing) {
             cluster.log()

@@ -3,10 +3,14 @@ package dev.natsbroker.broker.jetstream.cluster;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.StreamCopy;
 import dev.natsbroker.broker.jetstream.engine.StreamInfos;
+import dev.natsbroker.broker.jetstream.engine.Utf8Order;
+import dev.natsbroker.broker.jetstream.info.ClusterInfo;
+import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.info.StreamInfo;
 import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,22 +30,28 @@ record ReplicaInfos(ClusterContext cluster, Groups groups) {
             return null;
         }
         return copy.ask(() -> {
-            List<String> consumers = copy.consumers().stream()
-                    .map(kept -> kept.definition().name())
+            ClusterInfo servers = new ClusterInfos(cluster).ofGroup(stream.key(), group.seat(), null);
+            List<ConsumerInfo> consumers = copy.consumers().stream()
+                    .filter(kept -> !kept.definition().config().direct())
+                    .map(kept -> kept.info(
+                            copy.name(),
+                            servers,
+                            cluster.hosting().setup().clock().now()))
+                    .sorted(Comparator.comparing(ConsumerInfo::name, Utf8Order.INSTANCE))
                     .toList();
             return new FollowedStream(
-                    stream.account(), infoOf(stream, group.seat(), stateOf(copy.store(), consumers.size())), consumers);
+                    stream.account(), infoOf(stream, servers, stateOf(copy.store(), consumers.size())), consumers);
         });
     }
 
-    private StreamInfo infoOf(StreamRecord stream, Seat seat, StreamState state) {
+    private StreamInfo infoOf(StreamRecord stream, ClusterInfo servers, StreamState state) {
         JetStream.Setup setup = cluster.hosting().setup();
         return new StreamInfo(
                 stream.config(),
                 stream.created(),
                 state,
                 Objects.requireNonNullElse(setup.server().domain(), ""),
-                new ClusterInfos(cluster).ofGroup(stream.key(), seat, null),
+                servers,
                 null,
                 List.of(),
                 List.of(),

@@ -6,14 +6,17 @@ import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
 import dev.natsbroker.broker.replication.GroupStatus;
+import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** This server's membership in one group: opens the replica until that succeeds, and closes it. Owned by the control lane. */
 final class Seat {
@@ -42,6 +45,12 @@ final class Seat {
     /** Thread-safe. */
     ReplicaStatus status() {
         return replica.status();
+    }
+
+    /** Since when this server leads the group; null if it does not. Thread-safe. */
+    @Nullable
+    Instant leaderSince() {
+        return replica.leaderSince();
     }
 
     void open() {

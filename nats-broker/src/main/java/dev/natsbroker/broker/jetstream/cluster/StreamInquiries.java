@@ -51,6 +51,7 @@ public final class StreamInquiries {
             new Call<>("consumer", ConsumerName.class, Boolean.class);
     private static final Call<Origin, Boolean> ORIGIN = new Call<>("origin", Origin.class, Boolean.class);
 
+    private static final Call<StreamKey, Boolean> BROKEN = new Call<>("broken", StreamKey.class, Boolean.class);
     private static final Duration PATIENCE = Duration.ofSeconds(4);
     private static final Duration SHORT_PATIENCE = Duration.ofSeconds(1);
     private static final Duration ORIGIN_PATIENCE = Duration.ofSeconds(1);
@@ -72,6 +73,7 @@ public final class StreamInquiries {
 
     void start() {
         cluster.answer(INFOS, this::infosHere);
+        cluster.answer(BROKEN, key -> CompletableFuture.completedFuture(reconciler.isBroken(key)));
         cluster.answer(CHECK, this::checkHere);
         cluster.answer(CONSUMER, this::requireConsumerHere);
         cluster.answer(ORIGIN, origin -> {
@@ -142,6 +144,21 @@ public final class StreamInquiries {
                                     : CompletableFuture.completedFuture(all);
                         }))
                 .exceptionally(failure -> all);
+    }
+
+    /** Those of these streams that their server cannot set up, by name, with the reason. */
+    public CompletableFuture<Map<String, String>> offline(List<StreamRecord> streams) {
+        Map<String, String> reasons = new TreeMap<>();
+        List<CompletableFuture<?>> asking = new ArrayList<>();
+        for (StreamRecord stream : streams) {
+            String leader = leaderOf(stream);
+            asking.add(cluster.ask(leader, BROKEN, stream.key()).thenAccept(isBroken -> {
+                if (isBroken) {
+                    reasons.put(stream.config().name(), "server " + leader + " cannot set it up, see its log");
+                }
+            }));
+        }
+        return CompletableFuture.allOf(asking.toArray(CompletableFuture[]::new)).handle((done, failure) -> reasons);
     }
 
     private @Nullable String leaderOf(StreamRecord stream) {

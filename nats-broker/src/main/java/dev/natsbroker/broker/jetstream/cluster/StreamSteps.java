@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.events.AssetAction;
+import dev.natsbroker.broker.jetstream.engine.ClusterAdvisory;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.engine.StreamCopy;
@@ -120,11 +121,11 @@ final class StreamSteps {
     private void announce(StreamKey key, StreamConsumers consumers, ClusterInfo servers) {
         if (!servers.replicas().isEmpty()) {
             ClusterParts.Advisories advisories = cluster.parts().advisories();
-            advisories.publish(key.account(), ClusterAdvisory.leaderElected(key, null, servers));
+            advisories.publishWithSystem(key.account(), ClusterAdvisory.leaderElected(key.name(), null, servers));
             consumers
                     .snapshot()
-                    .forEach(each -> advisories.publish(
-                            key.account(), ClusterAdvisory.leaderElected(key, each.name(), servers)));
+                    .forEach(each -> advisories.publishWithSystem(
+                            key.account(), ClusterAdvisory.leaderElected(key.name(), each.name(), servers)));
         }
     }
 }

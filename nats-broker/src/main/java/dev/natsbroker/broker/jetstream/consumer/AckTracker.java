@@ -40,7 +40,6 @@ final class AckTracker {
     private final NextTaker requests;
     private final AckReply reply;
     private int samplePercent;
-    private long lastAckNanos;
     private boolean hasAcked;
 
     AckTracker(
@@ -71,22 +70,17 @@ final class AckTracker {
         }
     }
 
-    /** When something was acknowledged last, in nanoseconds since 1970; 0 if nothing was since the consumer was started. */
-    long lastAckNanos() {
-        return lastAckNanos;
-    }
-
     /** The end of a batch: what was acknowledged in it was acknowledged now. */
     void settle() {
         if (hasAcked) {
             hasAcked = false;
-            lastAckNanos = context.clock.epochNanos();
+            context.state.ackedAt(context.clock.epochNanos());
         }
     }
 
     /** Pending messages were removed from the stream, which counts as their acknowledgement. */
     void removed() {
-        lastAckNanos = context.clock.epochNanos();
+        context.state.ackedAt(context.clock.epochNanos());
     }
 
     /** Takes one acknowledgement. */

@@ -179,9 +179,8 @@ public final class Consumer implements StreamListener {
                 context.name,
                 created,
                 shown,
-                new SequenceInfo(
-                        state.deliveredConsumer(), state.deliveredStream(), time(delivery.lastDeliveryNanos())),
-                new SequenceInfo(state.floorConsumer(), state.floorStream(), time(acks.lastAckNanos())),
+                new SequenceInfo(state.deliveredConsumer(), state.deliveredStream(), time(state.lastDeliveryNanos())),
+                new SequenceInfo(state.floorConsumer(), state.floorStream(), time(state.lastAckNanos())),
                 pending.pendingCount(),
                 context.config().maxDeliver() == 1 ? 0 : pending.redeliveredCount(),
                 isPush ? 0 : requests.count(),

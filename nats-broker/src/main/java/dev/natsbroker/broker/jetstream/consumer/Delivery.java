@@ -45,7 +45,6 @@ final class Delivery {
     private int entry;
     private long nowNanos;
     private long epochNanos;
-    private long lastDeliveryNanos;
     private long stalledUntilNanos;
 
     Delivery(
@@ -84,11 +83,6 @@ final class Delivery {
 
     void stop() {
         paceAlarm.cancel();
-    }
-
-    /** When something was delivered last, in nanoseconds since 1970; 0 if nothing was since the consumer was started. */
-    long lastDeliveryNanos() {
-        return lastDeliveryNanos;
     }
 
     /** Delivers what can be delivered, up to a limit. */
@@ -230,7 +224,6 @@ final class Delivery {
 
     private void delivered() {
         pace.sent(storedAt(), nowNanos);
-        lastDeliveryNanos = epochNanos;
         if (isAgain()) {
             state.deliverAgain(entry, epochNanos);
             redelivery.delivered(pending.deliveries(entry), nowNanos);

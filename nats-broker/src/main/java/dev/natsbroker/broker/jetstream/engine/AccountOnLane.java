@@ -33,6 +33,7 @@ final class AccountOnLane implements StreamHost {
     private final MessageHeap heap;
     private final Publisher publisher;
     private final Replicas replicas;
+    private final Supplier<@Nullable Account> systemAccount;
     private final ServedSubjects served;
     private boolean isWithdrawn;
 
@@ -43,7 +44,9 @@ final class AccountOnLane implements StreamHost {
             LimitOptions limits,
             AccountResources resources,
             MessageHeap heap,
-            Replicas replicas) {
+            Replicas replicas,
+            Supplier<@Nullable Account> systemAccount) {
+        this.systemAccount = systemAccount;
         this.replicas = replicas;
         this.account = account;
         this.lane = lane;
@@ -83,6 +86,12 @@ final class AccountOnLane implements StreamHost {
     @Override
     public Publisher publisher() {
         return publisher;
+    }
+
+    @Override
+    public @Nullable Publisher systemPublisher() {
+        Account system = systemAccount.get();
+        return system == null ? null : lane.publishers().of(system);
     }
 
     @Override

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class AccountResources {
     private final StorageUsage usage;
     private final StorageUsage server;
+    private final AccountTotals totals;
     private final AtomicInteger consumers = new AtomicInteger();
     private volatile JetStreamAccountOptions limits;
     private volatile @Nullable ClusterShare share;
@@ -22,6 +23,7 @@ public final class AccountResources {
         this.limits = limits;
         this.server = server;
         this.usage = new StorageUsage(limits.maxMemoryBytes(), limits.maxFileBytes());
+        this.totals = new AccountTotals(usage);
     }
 
     /** The limits in force. */
@@ -33,6 +35,11 @@ public final class AccountResources {
     public void limits(JetStreamAccountOptions newLimits) {
         this.limits = newLimits;
         usage.limit(newLimits.maxMemoryBytes(), newLimits.maxFileBytes());
+    }
+
+    /** What infos and monitoring show, which does not depend on the server that is asked. */
+    public AccountTotals totals() {
+        return totals;
     }
 
     /** What is stored and reserved. */

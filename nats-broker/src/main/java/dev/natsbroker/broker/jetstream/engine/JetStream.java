@@ -5,12 +5,15 @@ import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.config.LimitOptions;
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.events.AdvisoryPublisher;
+import dev.natsbroker.broker.events.OutOfSpace;
 import dev.natsbroker.broker.jetstream.journal.JournalOptions;
 import dev.natsbroker.broker.jetstream.journal.LocalJournals;
 import dev.natsbroker.broker.jetstream.journal.LogSource;
 import dev.natsbroker.broker.jetstream.journal.RoomReserve;
 import dev.natsbroker.broker.jetstream.journal.SharedLog;
 import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
+import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.store.file.UnwrittenTails;
 import dev.natsbroker.broker.lane.Lane;
@@ -29,6 +32,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +59,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
      * @param log the operational log
      * @param disk the file layer
      * @param storage how files are laid out, and who waits for them; ended by {@link #stop}
+     * @param systemAccount the account in which operators listen, if there is one; any thread may ask
      */
     public record Setup(
             JetStreamOptions options,
@@ -68,7 +73,8 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
             RandomGenerator random,
             ServerLog log,
             Disk disk,
-            StorageParts storage) {}
+            StorageParts storage,
+            Supplier<@Nullable Account> systemAccount) {}
 
     /** The reserve is to hold what streams have not written, in whole pages, and what a checkpoint writes beside it. */
     private static final int RESERVE_PARTS = 4;
@@ -110,9 +116,10 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
                 setup.random(),
                 setup.server(),
                 setup.limits(),
-                heap);
+                heap,
+                setup.systemAccount());
         stores.limitBatches(options.limits().batch());
-        this.upkeep = new LaneUpkeep(stores, setup.clock(), setup.log());
+        this.upkeep = new LaneUpkeep(stores, setup.clock(), setup.log(), this::adviseOutOfSpace);
         JournalOptions journal = setup.storage().journal().forDiskOf(usableBytes());
         this.reserve = new RoomReserve(setup.disk(), root.reserve(), journal.reserveBytes());
         this.unwrittenMax = journal.reserveBytes() / RESERVE_PARTS / lanes.size();
@@ -221,6 +228,10 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         setup.control().requireCurrent();
         JetStreamAccount account = new JetStreamAccount(contextOf(core), core, limits);
         accounts.put(core.name(), account);
+        account.offline(unreadable.stream()
+                .filter(stream -> stream.account().equals(core.name()))
+                .map(UnreadableStream::name)
+                .toList());
         account.receiveAcks(setup.controlIntake());
         List<CompletableFuture<?>> resuming = new ArrayList<>();
         if (!isClustered) {
@@ -256,6 +267,21 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
                         setup.control());
         restarts = done;
         return done;
+    }
+
+    /** A cluster does so by itself, before the disk is full. */
+    private void adviseOutOfSpace(LaneResources lane) {
+        Account system = setup.systemAccount().get();
+        if (system != null && !isClustered) {
+            ServerNames server = setup.server();
+            new AdvisoryPublisher(
+                            lane.publishers().of(system),
+                            lane.outbound(),
+                            setup.clock(),
+                            new Nuid(setup.random())::next,
+                            server.domain())
+                    .publish(new OutOfSpace(server.name(), server.id(), ""));
+        }
     }
 
     private RegistryContext contextOf(Account core) {

@@ -15,6 +15,8 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -37,6 +39,7 @@ public final class JetStreamAccount {
     private final PendingChanges changes = new PendingChanges(runner());
     private final StreamRestores restores = new StreamRestores(this);
     private Runnable unsubscribeAcks = () -> {};
+    private List<String> unreadable = List.of();
     private boolean isDisabled;
 
     /** An account without streams, which may use what {@code limits} say. */
@@ -94,6 +97,21 @@ public final class JetStreamAccount {
         if (isDisabled) {
             throw JetStreamError.NOT_ENABLED_FOR_ACCOUNT.toException();
         }
+    }
+
+    /** These streams are stored, but cannot be read. */
+    void offline(List<String> names) {
+        unreadable = names;
+    }
+
+    /** The streams that are stored and not served, by name, with the reason. The log has more, which is not for clients: paths, for one. */
+    public SortedMap<String, String> offline() {
+        SortedMap<String, String> reasons = new TreeMap<>(Utf8Order.INSTANCE);
+        unreadable.stream()
+                .filter(name -> !streams.containsKey(name))
+                .forEach(
+                        name -> reasons.put(name, "its files are damaged or of a newer version, see the server's log"));
+        return reasons;
     }
 
     /** The streams that are being restored. */
@@ -197,14 +215,7 @@ public final class JetStreamAccount {
 
     /** Fails if a stream with this configuration has no place beside the others; {@code before} is what it replaces. */
     void requirePlaceFor(StreamConfig config, @Nullable StreamEntry before) {
-        if (!resources.limits().allowStreams()) {
-            throw JetStreamError.NO_LIMITS.toException();
-        }
-        long reserved = before == null ? 0 : AccountResources.reservationOf(before.config());
-        long more = AccountResources.reservationOf(config) - reserved;
-        if (before == null || more > 0) {
-            resources.requireReservable(config.storage(), more);
-        }
+        requireReservable(config, before);
         SubjectSet subjects = SubjectSet.of(config.subjects());
         for (StreamEntry other : streams.values()) {
             if (other != before && other.subjects().overlaps(subjects)) {
@@ -213,9 +224,28 @@ public final class JetStreamAccount {
         }
     }
 
+    /** The same as far as the limits of account and server go. */
+    void requireReservable(StreamConfig config, @Nullable StreamEntry before) {
+        if (!resources.limits().allowStreams()) {
+            throw JetStreamError.NO_LIMITS.toException();
+        }
+        long reserved = before == null ? 0 : AccountResources.reservationOf(before.config());
+        long more = AccountResources.reservationOf(config) - reserved;
+        if (before == null || more > 0) {
+            resources.requireReservable(config.storage(), more);
+        }
+    }
+
     void register(StreamEntry entry) {
         streams.put(entry.name(), entry);
-        resources.reserve(entry.config(), 0);
+        reserve(entry.config(), 0);
+    }
+
+    /** In a cluster the catalog says what is reserved, also on the servers that do not lead. */
+    private void reserve(StreamConfig config, long before) {
+        if (!context.isClustered()) {
+            resources.reserve(config, before);
+        }
     }
 
     private CompletableFuture<StreamEntry> open(StreamEntry entry) {
@@ -275,8 +305,7 @@ public final class JetStreamAccount {
 
     void forget(StreamEntry entry) {
         if (streams.remove(entry.name(), entry)) {
-            resources.reserve(
-                    entry.config().toBuilder().maxBytes(0).build(), AccountResources.reservationOf(entry.config()));
+            reserve(entry.config().toBuilder().maxBytes(0).build(), AccountResources.reservationOf(entry.config()));
         }
     }
 
@@ -299,7 +328,7 @@ public final class JetStreamAccount {
     public CompletableFuture<StreamEntry> change(StreamEntry entry, StreamConfig config) {
         StreamConfig before = entry.config();
         entry.config(config);
-        resources.reserve(config, AccountResources.reservationOf(before));
+        reserve(config, AccountResources.reservationOf(before));
         CompletableFuture<StreamEntry> done = new CompletableFuture<>();
         entry.ask(consumers -> consumers.updateStream(config))
                 .thenCompose(durable -> durable)
@@ -320,7 +349,7 @@ public final class JetStreamAccount {
     private void takeBack(StreamEntry entry, StreamConfig before, StreamConfig refused) {
         if (entry.config() == refused) {
             entry.config(before);
-            resources.reserve(before, AccountResources.reservationOf(refused));
+            reserve(before, AccountResources.reservationOf(refused));
         }
     }
 

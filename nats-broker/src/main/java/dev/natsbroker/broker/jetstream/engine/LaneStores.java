@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.engine;
 
+import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.JetStreamBatchOptions;
 import dev.natsbroker.broker.config.LimitOptions;
 import dev.natsbroker.broker.disk.Disk;
@@ -51,6 +52,7 @@ final class LaneStores implements StreamStores {
     private final ServerNames server;
     private final LimitOptions limits;
     private final MessageHeap heap;
+    private final Supplier<@Nullable Account> systemAccount;
     private final BatchQuota batches = new BatchQuota(JetStreamBatchOptions.defaults());
     private final Map<Stream, StreamStorage> placed = new ConcurrentHashMap<>();
     private final Set<StreamCopy> stopped = ConcurrentHashMap.newKeySet();
@@ -64,7 +66,9 @@ final class LaneStores implements StreamStores {
             RandomGenerator random,
             ServerNames server,
             LimitOptions limits,
-            MessageHeap heap) {
+            MessageHeap heap,
+            Supplier<@Nullable Account> systemAccount) {
+        this.systemAccount = systemAccount;
         this.lanes = lanes;
         this.root = root;
         this.disk = disk;
@@ -172,7 +176,8 @@ final class LaneStores implements StreamStores {
             StreamConfig config,
             Supplier<@Nullable ClusterInfo> cluster) {
         AccountOnLane.Replicas replicas = new AccountOnLane.Replicas(config.numReplicas(), storage, cluster);
-        return new AccountOnLane(account.core(), storage.lane(), server, limits, account.resources(), heap, replicas);
+        return new AccountOnLane(
+                account.core(), storage.lane(), server, limits, account.resources(), heap, replicas, systemAccount);
     }
 
     StreamStorage storageOf(Stream stream) {

@@ -6,8 +6,11 @@ import dev.natsbroker.broker.runtime.ClockWatch;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** What a lane does for all of its streams: at intervals while the server runs, and when it stops. Thread-safe; the work runs on the lane. */
 final class LaneUpkeep {
@@ -17,8 +20,12 @@ final class LaneUpkeep {
     private final LaneStores stores;
     private final BrokerClock clock;
     private final ServerLog log;
+    private final Consumer<LaneResources> onFull;
+    private final Set<LaneResources> full = ConcurrentHashMap.newKeySet();
 
-    LaneUpkeep(LaneStores stores, BrokerClock clock, ServerLog log) {
+    /** @param onFull is called on a lane that finds the disk full, unless another one has already */
+    LaneUpkeep(LaneStores stores, BrokerClock clock, ServerLog log, Consumer<LaneResources> onFull) {
+        this.onFull = onFull;
         this.stores = stores;
         this.clock = clock;
         this.log = log;
@@ -40,11 +47,20 @@ final class LaneUpkeep {
         stores.stoppedOn(lane).forEach(copy -> copy.storage().tick(copy.account(), log));
     }
 
-    /** Notifies the streams when the wall clock was set. */
+    /** Notifies the streams when the wall clock was set, and the operator when the disk is full. */
     private void watch(LaneResources lane, ClockWatch wallClock) {
         lane.lane().timers().after(WATCH_NANOS, () -> watch(lane, wallClock));
+        noteSpace(lane);
         if (wallClock.movedNanos() != 0) {
             stores.placedOn(lane).forEach(stream -> lane.lane().runSafely(stream::clockSet));
+        }
+    }
+
+    private void noteSpace(LaneResources lane) {
+        if (!lane.local().figures().full()) {
+            full.remove(lane);
+        } else if (full.add(lane) && full.size() == 1) {
+            onFull.accept(lane);
         }
     }
 

@@ -21,6 +21,9 @@ final class RestoreChecks {
     /** A stored message may have grown by headers of the server, such as that of its source. */
     private static final int SERVER_HEADERS_MAX = 16 << 10;
 
+    /** More would overflow when it is added to what is used. */
+    private static final long BYTES_MAX = Long.MAX_VALUE / 2;
+
     private RestoreChecks() {}
 
     /** Fails unless {@code stream} may store the message. */
@@ -37,11 +40,16 @@ final class RestoreChecks {
         if (message.payloadLength > max || size > max + SERVER_HEADERS_MAX) {
             throw refusal("message sequence " + message.sequence + " exceeds maximum payload size");
         }
-        if (stream.usage().roomFor(size + message.subjectLength) != null) {
-            JetStreamError error = stream.config().storage() == StorageType.MEMORY
-                    ? JetStreamError.MEMORY_RESOURCES_EXCEEDED
-                    : JetStreamError.STORAGE_RESOURCES_EXCEEDED;
-            throw refusal(error.toError().toString());
+        requireRoomFor(stream, size + message.subjectLength);
+    }
+
+    /** Fails unless account and server have space for so many bytes more, an unsigned number. */
+    static void requireRoomFor(Stream stream, long bytes) {
+        if (bytes < 0 || bytes > BYTES_MAX || stream.usage().roomFor(bytes) != null) {
+            throw (stream.config().storage() == StorageType.MEMORY
+                            ? JetStreamError.MEMORY_RESOURCES_EXCEEDED
+                            : JetStreamError.STORAGE_RESOURCES_EXCEEDED)
+                    .toException();
         }
     }
 

@@ -60,6 +60,12 @@ public final class StorageUsage {
         return max < 0 || reserved(memory) + Math.max(1, bytes) <= max;
     }
 
+    /** Replaces all reservations by those that a cluster has assigned to this server. */
+    public void assignReserved(long inMemory, long inFiles) {
+        memoryReserved.set(inMemory);
+        fileReserved.set(inFiles);
+    }
+
     /** Reserves {@code bytes} more, or less if negative. */
     void reserve(StorageType storage, long bytes) {
         (storage == StorageType.MEMORY ? memoryReserved : fileReserved).addAndGet(bytes);

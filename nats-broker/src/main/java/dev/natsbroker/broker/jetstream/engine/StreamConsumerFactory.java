@@ -1,11 +1,17 @@
 package dev.natsbroker.broker.jetstream.engine;
 
+import dev.natsbroker.broker.events.Advisory;
+import dev.natsbroker.broker.events.AdvisoryPublisher;
 import dev.natsbroker.broker.jetstream.consumer.Consumer;
+import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
+import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.stream.Stream;
+import dev.natsbroker.broker.message.Publisher;
 import java.time.Instant;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Makes consumers of streams of this server. Immutable; called on the stream's lane. */
@@ -33,7 +39,37 @@ public final class StreamConsumerFactory {
         ConsumerDefinition definition = new ConsumerDefinition(name, created, config);
         Consumer consumer = begin(stream, definition, state, whenIdle);
         consumer.create();
+        if (config.isDurable() && stream.host().isReplicated()) {
+            adviseLeader(stream, name);
+        }
         return new ConsumerEntry(consumer);
+    }
+
+    /** The stream's leader is the first leader of its consumers. */
+    private static void adviseLeader(Stream stream, String consumer) {
+        ClusterInfo servers = stream.host().cluster();
+        if (servers != null) {
+            ClusterAdvisory elected =
+                    ClusterAdvisory.leaderElected(stream.config().name(), consumer, servers);
+            publish(stream, stream.host().publisher(), elected);
+            publish(
+                    stream,
+                    stream.host().systemPublisher(),
+                    elected.ofAccount(stream.host().account()));
+        }
+    }
+
+    private static void publish(Stream stream, @Nullable Publisher to, Advisory advisory) {
+        if (to != null) {
+            Supplier<String> ids = () -> new Nuid(stream.services().random()).next();
+            new AdvisoryPublisher(
+                            to,
+                            stream.host().outbound(),
+                            stream.services().clock(),
+                            ids,
+                            stream.host().domain())
+                    .publish(advisory);
+        }
     }
 
     /** A crash leaves a consumer with its place in the stream, or none. */

@@ -48,9 +48,16 @@ public final class StreamRestore {
         return steps;
     }
 
-    /** Keeps a consumer for the end. */
+    /** Keeps a consumer for the end. Archives of version 0.2.0 also hold those of mirrors and sources, which make new ones. */
     public void add(String name, ConsumerArchive consumer) {
-        consumers.put(name, consumer);
+        if (!consumer.config().direct()) {
+            consumers.put(name, consumer);
+        }
+    }
+
+    /** Fails unless there is space for the bytes that the archive announces, before any of them is written. */
+    public CompletableFuture<Void> requireRoomFor(long bytes) {
+        return run(stream -> RestoreChecks.requireRoomFor(stream, bytes));
     }
 
     /** Does something with the stream on its lane, after what was begun before; completes when it is done. */

@@ -28,13 +28,17 @@ public final class StreamRestores {
     /**
      * Begins to restore a stream.
      *
-     * @throws JetStreamException if there is one of that name, or the configuration is wrong by itself
+     * @throws JetStreamException if there is one of that name, the configuration is wrong by itself, or the limits allow no such stream
      */
     public StreamRestore begin(StreamConfig requested) {
         account.requireEnabled();
         requireAbsent(requested.name());
         StreamConfig config = StreamConfigRules.forCreate(
                 requested, false, StreamRules.lookupIn(account), StreamRules.limitsOf(account));
+        if (!account.context().isClustered()) { // a cluster checks against its catalog
+            account.requireAnotherStream();
+            account.requireReservable(config, null);
+        }
         abort(config.name());
         Instant created = account.context().clock().now();
         StreamRestore restore = new StreamRestore(config, created, account.make(config, created));

@@ -7,6 +7,7 @@ import static dev.natsbroker.broker.json.JsonType.listOf;
 import static dev.natsbroker.broker.json.JsonType.mapOf;
 import static dev.natsbroker.broker.json.JsonType.pointerTo;
 
+import dev.natsbroker.broker.json.GoJsonReader;
 import dev.natsbroker.broker.json.GoTime;
 import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.json.JsonType;
@@ -79,9 +80,36 @@ public record StreamState(
         return JSON;
     }
 
+    /**
+     * Reads one.
+     *
+     * @throws dev.natsbroker.broker.json.GoJsonException if it is none
+     */
+    public static StreamState read(byte[] json) {
+        return GoJsonReader.read(json, GoJsonReader.Unknown.IGNORE, FIELDS, builder())
+                .build();
+    }
+
     /** A builder of an empty state. */
     public static StreamStateBuilder builder() {
         return new StreamStateBuilder();
+    }
+
+    /** The same with another number of consumers. */
+    public StreamState withConsumers(int count) {
+        return new StreamState(
+                messages,
+                bytes,
+                firstSeq,
+                firstTime,
+                lastSeq,
+                lastTime,
+                numSubjects,
+                subjects,
+                numDeleted,
+                deleted,
+                lost,
+                count);
     }
 
     @Override

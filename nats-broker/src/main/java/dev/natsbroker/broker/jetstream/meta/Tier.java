@@ -2,8 +2,10 @@ package dev.natsbroker.broker.jetstream.meta;
 
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.jetstream.model.StorageType;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.peer.Usage;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,13 +53,25 @@ public record Tier(JetStreamAccountOptions limits, int replicas) {
                 .sum();
     }
 
-    /** What they reserve. */
+    /** What they reserve of the limit. */
     public long reserved(List<StreamRecord> streams, boolean memory) {
-        return streams.stream()
-                .map(StreamRecord::config)
-                .filter(config -> (config.storage() == StorageType.MEMORY) == memory)
+        return configs(streams, memory)
                 .mapToLong(config -> weightOf(config.numReplicas()) * Math.max(0, config.maxBytes()))
                 .sum();
+    }
+
+    /** The sum of their {@code max_bytes}, whatever their replicas: what an account's info shows as reserved. */
+    public long maxBytes(List<StreamRecord> streams, boolean memory) {
+        return configs(streams, memory)
+                .mapToLong(config -> Math.max(0, config.maxBytes()))
+                .sum();
+    }
+
+    private Stream<StreamConfig> configs(List<StreamRecord> streams, boolean memory) {
+        return streams.stream()
+                .map(StreamRecord::config)
+                .filter(config ->
+                        (config.storage() == StorageType.MEMORY) == memory && weightOf(config.numReplicas()) > 0);
     }
 
     /** How many they are. */

@@ -52,6 +52,12 @@ public final class Roster {
         return heard != null && isRecent(heard);
     }
 
+    /** The time since a server was heard; 0 if it never was. */
+    public long silentNanos(String server) {
+        Heard heard = servers.get(server);
+        return heard == null ? 0 : pace.nanoTime() - heard.atNanos;
+    }
+
     /** Whether a server is online and has not said that it will stop. */
     public boolean isStaying(String server) {
         Heard heard = servers.get(server);

@@ -3,12 +3,15 @@ package dev.natsbroker.broker.jetstream.replica;
 import dev.natsbroker.broker.replication.LogMark;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the state of a replica to its files, one checkpoint at a time, so that the log can forget. Files never hold an uncommitted change as
- * part of a checkpoint: a leader's waits until what it has captured is committed. Owned by the replica's lane.
+ * part of a checkpoint: a leader's waits until what it has captured is committed. Owned by the replica's lane, except where noted.
  */
 final class Checkpoints {
 
@@ -17,8 +20,10 @@ final class Checkpoints {
     private final ReplicaContext context;
     private final Executor lane;
     private final ReplicaFiles files;
-    private Manifest last = Manifest.EMPTY;
-    private long bytesSince;
+    private final AtomicLong bytesSince = new AtomicLong();
+    private volatile Manifest last = Manifest.EMPTY;
+    private volatile @Nullable Instant writtenAt;
+    private volatile long writeNanos;
     private long begunAt;
     private boolean isRequested;
     private boolean isRunning;
@@ -33,7 +38,7 @@ final class Checkpoints {
     /** The state was loaded from this checkpoint. */
     void startAt(Manifest manifest) {
         last = manifest;
-        bytesSince = 0;
+        bytesSince.set(0);
         begunAt = context.pace().nanoTime();
     }
 
@@ -41,9 +46,14 @@ final class Checkpoints {
         return last;
     }
 
+    /** Thread-safe. */
+    CheckpointStatus status() {
+        return new CheckpointStatus(last.mark().index(), bytesSince.get(), writtenAt, writeNanos);
+    }
+
     /** Counts a block that the last checkpoint does not hold. */
     void grown(long bytes) {
-        bytesSince += bytes;
+        bytesSince.addAndGet(bytes);
     }
 
     void request() {
@@ -62,8 +72,8 @@ final class Checkpoints {
     boolean isDue() {
         return !isRunning
                 && (isRequested
-                        || bytesSince >= context.checkpointBytes()
-                        || bytesSince > 0 && context.pace().hasPassed(INTERVAL, begunAt));
+                        || bytesSince.get() >= context.checkpointBytes()
+                        || bytesSince.get() > 0 && context.pace().hasPassed(INTERVAL, begunAt));
     }
 
     /** @param committed completes when all that was captured is committed */
@@ -78,6 +88,8 @@ final class Checkpoints {
                 })
                 .thenAccept(written -> {
                     last = written;
+                    writtenAt = context.clock().now();
+                    writeNanos = context.pace().nanoTime() - begunAt;
                     capture.done().run();
                 })
                 .whenComplete((done, failure) -> {

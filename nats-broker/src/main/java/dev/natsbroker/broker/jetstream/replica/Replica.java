@@ -11,6 +11,7 @@ import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -58,6 +59,7 @@ public final class Replica {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     private volatile @Nullable ReplicatedLog log;
+    private volatile @Nullable Instant leaderSince;
     private volatile LogMark applied = LogMark.START;
     private volatile Condition condition = Condition.UNLOADED;
     private long committed = -1;
@@ -125,7 +127,13 @@ public final class Replica {
                 known,
                 applied.index(),
                 condition == Condition.SOUND && wantedCopy == NO_COPY,
-                problem == null ? known.trouble() : problem);
+                problem == null ? known.trouble() : problem,
+                checkpoints.status());
+    }
+
+    /** Since when this replica leads; null if it does not. Thread-safe. */
+    public @Nullable Instant leaderSince() {
+        return leaderSince;
     }
 
     /** Has a checkpoint written soon. */
@@ -176,6 +184,7 @@ public final class Replica {
             run(this::follow);
         } else if (elected != null && applied.index() >= elected.index()) {
             term = new Term(elected.term(), log(), applied, checkpoints::grown);
+            leaderSince = context.clock().now();
             state.lead(term);
         }
     }
@@ -352,6 +361,7 @@ public final class Replica {
         Term ended = term;
         if (ended != null) {
             term = null;
+            leaderSince = null;
             elected = null;
             hasGivenUpTerm = true;
             if (!state.depose()) {

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.disk.SideBySide;
 import dev.natsbroker.broker.jetstream.peer.Calls;
 import dev.natsbroker.broker.jetstream.peer.Pace;
 import dev.natsbroker.broker.replication.Consensus;
+import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,7 @@ import java.util.concurrent.Executor;
  * @param consensus opens the logs
  * @param calls reaches the other servers
  * @param pace the time between servers
+ * @param clock the broker's clock
  * @param disk the file layer
  * @param background runs what waits for the device
  * @param checkpointBytes after so much of the log a checkpoint is written
@@ -28,6 +30,7 @@ public record ReplicaContext(
         Consensus consensus,
         Calls calls,
         Pace pace,
+        BrokerClock clock,
         Disk disk,
         Executor background,
         long checkpointBytes,

@@ -11,13 +11,15 @@ import org.jspecify.annotations.Nullable;
  * @param applied up to which index its state has the log's effects
  * @param isLoaded whether the state is there, and is not about to be replaced by a copy
  * @param trouble what keeps it from working, or null
+ * @param checkpoint its last checkpoint
  */
 public record ReplicaStatus(
         String group,
         GroupStatus log,
         long applied,
         boolean isLoaded,
-        @Nullable String trouble) {
+        @Nullable String trouble,
+        CheckpointStatus checkpoint) {
 
     /** A replica under load is always a few entries behind. */
     public static final int CURRENT_LAG_MAX = 64;

@@ -10,7 +10,7 @@ import java.util.Arrays;
  * effect = record*            numbers are varints of 7 bits per byte, low bits first; times have 8 bytes, high byte first
  *
  * record:  1 START       first sequence, end of the skip list (or 0)
- *          2 TIME        time                                      for the records after it
+ *          2 TIME        time                                      for the records after it, and the acknowledgements since the last one
  *          3 DELIVERED   first sequence, count                     for the first time; consecutive; pending
  *          4 DONE        first sequence, count                     the same without acknowledgements
  *          5 AGAIN       sequence                                  delivered once more
@@ -113,6 +113,15 @@ final class ConsumerEffects {
     /** The time of the records that follow. */
     void time(long nanos) {
         if (nanos != time || length == 0) {
+            begin(TIME);
+            putTime(nanos);
+            time = nanos;
+        }
+    }
+
+    /** The time of the acknowledgements before it. They are taken without a look at the clock. */
+    void timeOfAcks(long nanos) {
+        if (!isEmpty()) {
             begin(TIME);
             putTime(nanos);
             time = nanos;

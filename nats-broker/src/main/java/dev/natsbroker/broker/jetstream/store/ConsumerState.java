@@ -27,6 +27,8 @@ public final class ConsumerState implements DurableState {
     private long floorConsumer;
     private long floorStream;
     private long skipUntil;
+    private long lastDeliveryNanos;
+    private long lastAckNanos;
 
     /** The consumer sequence of the last delivery, 0 if there was none. */
     public long deliveredConsumer() {
@@ -53,6 +55,16 @@ public final class ConsumerState implements DurableState {
         return skipUntil;
     }
 
+    /** When the last message was delivered, since 1970; 0 if that is not known. Effects carry it to other replicas, a snapshot does not. */
+    public long lastDeliveryNanos() {
+        return lastDeliveryNanos;
+    }
+
+    /** The same for the last acknowledgement. */
+    public long lastAckNanos() {
+        return lastAckNanos;
+    }
+
     /** The messages that were delivered and are not done. */
     public PendingMessages pending() {
         return pending;
@@ -70,9 +82,7 @@ public final class ConsumerState implements DurableState {
      * @param isAcked whether an acknowledgement is expected
      */
     public void deliver(long sequence, long time, boolean isAcked) {
-        if (isAcked) {
-            effects.time(time);
-        }
+        effects.time(time);
         effects.run(isAcked ? DELIVERED : DONE, sequence);
         applyDelivered(sequence, time, isAcked);
     }
@@ -95,6 +105,12 @@ public final class ConsumerState implements DurableState {
     public void ackAll(long sequence, long consumerSequence) {
         effects.record(ACKED_ALL, sequence, consumerSequence);
         applyAckedAll(sequence, consumerSequence);
+    }
+
+    /** The acknowledgements since the last call came at {@code time}. */
+    public void ackedAt(long time) {
+        effects.timeOfAcks(time);
+        lastAckNanos = time;
     }
 
     /** A pending message is to be delivered again at {@code due}. It is in no list then. */
@@ -154,14 +170,18 @@ public final class ConsumerState implements DurableState {
     public void apply(byte[] effect, int offset, int length) {
         Varints.Reader in = new Varints.Reader(effect, offset, length);
         long time = 0;
+        boolean hasUntimedAcks = false;
         while (in.hasMore()) {
             int kind = in.readByte();
             if (kind == ConsumerEffects.TIME) {
                 time = in.readLong();
+                lastAckNanos = hasUntimedAcks ? time : lastAckNanos;
+                hasUntimedAcks = false;
             } else if (kind == CLOCK_SET) {
                 pending.clockSet(in.readLong(), in.readLong());
             } else {
                 applyRecord(kind, in, time);
+                hasUntimedAcks |= kind == ACKED || kind == ACKED_ALL;
             }
         }
     }
@@ -221,6 +241,8 @@ public final class ConsumerState implements DurableState {
         floorConsumer = 0;
         floorStream = deliveredStream;
         skipUntil = skipListEnd;
+        lastDeliveryNanos = 0;
+        lastAckNanos = 0;
     }
 
     private void applyDelivered(long sequence, long time, boolean isAcked) {
@@ -230,6 +252,7 @@ public final class ConsumerState implements DurableState {
         }
         deliveredConsumer++;
         deliveredStream = sequence;
+        lastDeliveryNanos = time;
         if (isAcked) {
             pending.add(sequence, deliveredConsumer, time, 1);
         } else {
@@ -240,6 +263,7 @@ public final class ConsumerState implements DurableState {
 
     private void applyAgain(int entry, long time) {
         deliveredConsumer++;
+        lastDeliveryNanos = time;
         pending.redeliver(entry, time);
     }
 

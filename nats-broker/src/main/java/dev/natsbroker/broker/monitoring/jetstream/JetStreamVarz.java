@@ -1,10 +1,12 @@
 package dev.natsbroker.broker.monitoring.jetstream;
 
+import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.config.JetStreamBatchOptions;
 import dev.natsbroker.broker.config.JetStreamLimitOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.jetstream.engine.AccountResources;
+import dev.natsbroker.broker.jetstream.engine.AccountTotals;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.StorageUsage;
 import dev.natsbroker.broker.jetstream.info.ApiStats;
@@ -21,11 +23,11 @@ public record JetStreamVarz(
         return new JetStreamVarz(
                 Config.of(view.engine()),
                 Stats.ofServer(view, cluster == null ? 0 : cluster.groups().size() + 1),
-                cluster == null ? null : MetaCluster.of(cluster),
+                cluster == null ? null : MetaCluster.of(cluster, view.backlog()),
                 Limits.of(view.engine().options().limits()));
     }
 
-    /** The same without the folder of the store, which concerns nobody outside. */
+    /** As in a server's statistics: without the folder of the store, which concerns nobody outside. */
     public JetStreamVarz withoutStoreDirectory() {
         return new JetStreamVarz(
                 new Config(
@@ -39,7 +41,7 @@ public record JetStreamVarz(
                         config.uniqueTag(),
                         config.strict()),
                 stats,
-                meta,
+                meta == null ? null : meta.forStatistics(),
                 limits);
     }
 
@@ -99,16 +101,18 @@ public record JetStreamVarz(
                     view.api());
         }
 
-        static Stats ofAccount(AccountResources resources, ApiStats api) {
-            StorageUsage usage = resources.usage();
+        static Stats ofAccount(AccountResources resources) {
+            AccountTotals totals = resources.totals();
+            JetStreamAccountOptions limits = resources.limits();
+            boolean hasTiers = !limits.tiers().isEmpty();
             return new Stats(
-                    usage.used(true),
-                    usage.used(false),
-                    unsigned(resources.limits().maxMemoryBytes()),
-                    unsigned(resources.limits().maxFileBytes()),
+                    totals.used(true),
+                    totals.used(false),
+                    unsigned(hasTiers ? 0 : limits.maxMemoryBytes()),
+                    unsigned(hasTiers ? 0 : limits.maxFileBytes()),
                     0,
                     0,
-                    api);
+                    totals.api(0));
         }
 
         /** No limit is -1, which nats-server shows without a sign. */

@@ -62,7 +62,12 @@ record Jsz(
             @OmitEmpty List<ConsumerInfo> consumerDetail,
             @OmitEmpty List<ConsumerInfo> directConsumerDetail,
             @OmitEmpty @Nullable StreamSourceInfo mirror,
-            @OmitEmpty List<StreamSourceInfo> sources) {}
+            @OmitEmpty List<StreamSourceInfo> sources,
+            @OmitEmpty String streamRaftGroup,
+            @OmitEmpty List<ConsumerGroup> consumerRaftGroups) {}
+
+    /** A consumer, and the name by which tools find its replicas. */
+    record ConsumerGroup(String name, String raftGroup) {}
 
     /**
      * What nats-server does not show.

@@ -11,8 +11,8 @@ import dev.natsbroker.broker.monitoring.Query;
  * @param consumers whether consumers of the streams are
  * @param directConsumers whether consumers are shown that feed other streams
  * @param config whether configurations are shown
- * @param raft whether the answer says how many streams and consumers are led here
- * @param metaLeaderOnly whether only the meta leader shows accounts and streams
+ * @param raft whether the answer says how many streams and consumers are led here, and names their groups
+ * @param metaLeaderOnly whether only the meta leader answers
  * @param streamLeaderOnly whether only streams are shown that this server leads
  */
 public record JszOptions(

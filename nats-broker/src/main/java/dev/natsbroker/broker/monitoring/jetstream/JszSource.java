@@ -1,19 +1,20 @@
 package dev.natsbroker.broker.monitoring.jetstream;
 
 import dev.natsbroker.broker.jetstream.cluster.FollowedStream;
-import dev.natsbroker.broker.jetstream.engine.ConsumerEntry;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.LaneFigures;
 import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamInfos;
+import dev.natsbroker.broker.jetstream.engine.Utf8Order;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.info.StreamInfo;
 import dev.natsbroker.broker.jetstream.journal.JournalFigures;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.JetStreamView;
+import dev.natsbroker.broker.monitoring.Page;
 import dev.natsbroker.broker.monitoring.Paging;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,18 +22,33 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 
 /** Collects {@link Jsz} from a running broker. Thread-safe; waits up to two seconds for the streams. */
 public final class JszSource {
-    private final BrokerView view;
+    private static final int BAD_REQUEST = 400;
 
-    public JszSource(BrokerView view) {
+    /** What all but the meta leader say to {@code leader-only}. Over the system account they say nothing. */
+    public static final Page NOT_LEADER = Page.text(BAD_REQUEST, "filtered response: not leader");
+
+    private final BrokerView view;
+    private final UnaryOperator<String> accountNames;
+
+    /** @param accountNames gives the name for people of the account with an id */
+    public JszSource(BrokerView view, UnaryOperator<String> accountNames) {
         this.view = view;
+        this.accountNames = accountNames;
     }
 
-    public Jsz read(JszOptions options) {
+    public Page read(JszOptions options) {
         JetStreamView jetStream = view.jetStream();
-        return jetStream == null ? disabled() : read(jetStream, options);
+        if (jetStream == null) {
+            return options.metaLeaderOnly() ? NOT_LEADER : Page.json(disabled());
+        }
+        JetStreamVarz general = JetStreamVarz.of(jetStream);
+        MetaCluster meta = general.meta();
+        boolean follows = meta != null && !meta.leader().equals(view.serverName());
+        return options.metaLeaderOnly() && follows ? NOT_LEADER : Page.json(read(jetStream, general, options));
     }
 
     private Jsz disabled() {
@@ -50,22 +66,16 @@ public final class JszSource {
                 Jsz.Own.NONE);
     }
 
-    private Jsz read(JetStreamView jetStream, JszOptions options) {
+    private Jsz read(JetStreamView jetStream, JetStreamVarz general, JszOptions options) {
         JetStream engine = jetStream.engine();
         LaneInquiry inquiry = new LaneInquiry();
         Collection<LaneFigures> lanes = inquiry.lanes(engine).values();
         List<StreamEntry> streams = JetStreamProblems.allStreams(engine);
         Map<StreamEntry, StreamFigures> figures = inquiry.ask(streams, StreamFigures::of);
         List<FollowedStream> followed = inquiry.followed(jetStream, (account, stream) -> true);
-        JetStreamVarz general = JetStreamVarz.of(jetStream);
-        MetaCluster meta = general.meta();
-        boolean showsAccounts =
-                !options.metaLeaderOnly() || meta == null || meta.leader().equals(view.serverName());
-        List<Jsz.AccountDetail> details = showsAccounts
-                ? chosen(engine, options).stream()
-                        .map(account -> detail(account, jetStream, options, inquiry, followed))
-                        .toList()
-                : List.of();
+        List<Jsz.AccountDetail> details = chosen(engine, options).stream()
+                .map(account -> detail(account, options, inquiry, followed))
+                .toList();
         return new Jsz(
                 general.stats(),
                 view.serverId(),
@@ -74,7 +84,7 @@ public final class JszSource {
                 general.config(),
                 general.limits(),
                 withFollowed(totals(streams, figures, options.raft()), followed),
-                meta,
+                general.meta(),
                 details,
                 engine.accounts().size(),
                 own(engine, lanes, JetStreamProblems.find(jetStream, inquiry, lanes, figures)));
@@ -158,53 +168,62 @@ public final class JszSource {
     }
 
     private Jsz.AccountDetail detail(
-            JetStreamAccount account,
-            JetStreamView jetStream,
-            JszOptions options,
-            LaneInquiry inquiry,
-            List<FollowedStream> followed) {
+            JetStreamAccount account, JszOptions options, LaneInquiry inquiry, List<FollowedStream> followed) {
+        String id = account.name();
         List<Jsz.StreamDetail> streams = new ArrayList<>();
         if (options.streams()) {
-            streams.addAll(inquiry.ask(account.snapshot(), consumers -> stream(consumers, options))
+            streams.addAll(inquiry.ask(account.snapshot(), consumers -> led(id, consumers, options))
                     .values());
             followed.stream()
                     .filter(each ->
-                            !options.streamLeaderOnly() && each.account().equals(account.name()))
-                    .forEach(each -> streams.add(stream(each.info(), options, List.of(), List.of())));
+                            !options.streamLeaderOnly() && each.account().equals(id))
+                    .forEach(each -> streams.add(
+                            stream(id, each.info(), options.consumers() ? each.consumers() : List.of(), options)));
+            streams.sort(Comparator.comparing(Jsz.StreamDetail::name, Utf8Order.INSTANCE));
         }
         return new Jsz.AccountDetail(
-                account.name(),
-                account.name(),
-                JetStreamVarz.Stats.ofAccount(account.resources(), jetStream.api(account.name())),
-                streams);
+                accountNames.apply(id), id, JetStreamVarz.Stats.ofAccount(account.resources()), streams);
     }
 
     /** Called on the stream's lane. */
-    private Jsz.StreamDetail stream(StreamConsumers consumers, JszOptions options) {
-        StreamInfo info = StreamInfos.of(consumers, false, "");
-        List<ConsumerInfo> clients = new ArrayList<>();
-        List<ConsumerInfo> direct = new ArrayList<>();
-        for (ConsumerEntry consumer : consumers.all()) {
-            boolean isDirect = consumer.config().direct();
-            if (options.consumers() && (!isDirect || options.directConsumers())) {
-                ConsumerInfo told = consumer.info(consumer.config());
-                (isDirect ? direct : clients).add(options.config() ? told : told.withoutConfig());
-            }
-        }
-        return stream(info, options, clients, direct);
+    private Jsz.StreamDetail led(String account, StreamConsumers consumers, JszOptions options) {
+        List<ConsumerInfo> shown = consumers.all().stream()
+                .filter(each -> options.consumers()
+                        && (options.directConsumers() || !each.config().direct()))
+                .map(each -> each.info(each.config()))
+                .toList();
+        return stream(account, StreamInfos.of(consumers, false, ""), shown, options);
     }
 
-    private Jsz.StreamDetail stream(
-            StreamInfo info, JszOptions options, List<ConsumerInfo> clients, List<ConsumerInfo> direct) {
+    private Jsz.StreamDetail stream(String account, StreamInfo info, List<ConsumerInfo> consumers, JszOptions options) {
+        String name = info.config().name();
+        ClusterInfo servers = info.cluster();
+        List<ConsumerInfo> clients = shown(consumers, false, options);
+        String group = "";
+        List<Jsz.ConsumerGroup> ofConsumers = new ArrayList<>();
+        if (options.raft() && servers != null) {
+            group = AssetGroups.ofStream(servers, account, name);
+            clients.forEach(each -> ofConsumers.add(
+                    new Jsz.ConsumerGroup(each.name(), AssetGroups.ofConsumer(servers, account, name, each.name()))));
+        }
         return new Jsz.StreamDetail(
-                info.config().name(),
+                name,
                 info.created(),
-                Objects.requireNonNullElse(info.cluster(), ClusterInfo.ledBy(view.serverName())),
+                Objects.requireNonNullElse(servers, ClusterInfo.ledBy(view.serverName())),
                 options.config() ? info.config() : null,
                 info.state(),
                 clients,
-                direct,
+                shown(consumers, true, options),
                 info.mirror(),
-                info.sources());
+                info.sources(),
+                group,
+                ofConsumers);
+    }
+
+    private static List<ConsumerInfo> shown(List<ConsumerInfo> consumers, boolean direct, JszOptions options) {
+        return consumers.stream()
+                .filter(each -> Objects.requireNonNull(each.config()).direct() == direct)
+                .map(each -> options.config() ? each : each.withoutConfig())
+                .toList();
     }
 }

@@ -1,10 +1,16 @@
 package dev.natsbroker.broker.monitoring.jetstream;
 
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
+import dev.natsbroker.broker.jetstream.info.ApiBacklog;
 import dev.natsbroker.broker.jetstream.info.PeerInfo;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
+import dev.natsbroker.broker.jetstream.replica.CheckpointStatus;
+import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
+import dev.natsbroker.broker.json.GoTime;
 import dev.natsbroker.broker.json.OmitEmpty;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The meta group as {@code /jsz} and {@code /varz} show it.
@@ -12,10 +18,13 @@ import java.util.List;
  * @param name the name of the server's cluster
  * @param leader the meta leader, if there is one
  * @param peer its id
- * @param replicas the other servers; only the leader shows them
+ * @param replicas the other servers; only the leader knows whether they are current
  * @param clusterSize how many servers vote
  * @param quorumNeeded how many of them are a majority
- * @param pending committed entries that this server has not applied yet
+ * @param pending requests to the API that wait for their turn on this server
+ * @param pendingRequests those of them that ask for no info
+ * @param pendingInfos the others
+ * @param snapshot this server's last checkpoint of the group
  */
 public record MetaCluster(
         @OmitEmpty String name,
@@ -24,21 +33,68 @@ public record MetaCluster(
         @OmitEmpty List<PeerInfo> replicas,
         int clusterSize,
         int quorumNeeded,
-        long pending) {
+        int pending,
+        int pendingRequests,
+        int pendingInfos,
+        Snapshot snapshot) {
+    /**
+     * A checkpoint.
+     *
+     * @param pendingEntries how many entries of the log came after it
+     * @param pendingSize their bytes
+     * @param lastTime Go's zero time if there was none since the server's start
+     * @param lastDuration in nanoseconds
+     */
+    public record Snapshot(
+            long pendingEntries,
+            long pendingSize,
+            Instant lastTime,
+            @OmitEmpty long lastDuration) {
+        private static final Snapshot NONE = new Snapshot(0, 0, GoTime.ZERO, 0);
 
-    static MetaCluster of(ClusterFigures figures) {
-        ClusterFigures.Group meta = figures.meta();
-        if (meta == null) {
-            return new MetaCluster(figures.cluster(), "", "", List.of(), 0, 0, 0);
+        private static Snapshot of(ReplicaStatus replica) {
+            CheckpointStatus last = replica.checkpoint();
+            return new Snapshot(
+                    Math.max(0, replica.applied() - last.index()),
+                    last.bytesSince(),
+                    Objects.requireNonNullElse(last.time(), GoTime.ZERO),
+                    last.nanos());
         }
-        int voters = meta.status().log().voters().size();
+    }
+
+    static MetaCluster of(ClusterFigures figures, ApiBacklog backlog) {
+        ClusterFigures.Group meta = figures.meta();
+        String leader = meta == null ? "" : meta.leader();
+        int voters = meta == null ? 0 : meta.status().log().voters().size();
         return new MetaCluster(
                 figures.cluster(),
-                meta.leader(),
-                meta.leader().isEmpty() ? "" : ShortHash.of(meta.leader()),
-                meta.isLeader() ? meta.replicas() : List.of(),
+                leader,
+                leader.isEmpty() ? "" : ShortHash.of(leader),
+                meta == null ? List.of() : meta.replicas(),
                 voters,
-                voters / 2 + 1,
-                meta.status().lag());
+                meta == null ? 0 : voters / 2 + 1,
+                backlog.waiting(),
+                backlog.waitingRequests(),
+                backlog.waitingInfos(),
+                meta == null ? Snapshot.NONE : Snapshot.of(meta.status()));
+    }
+
+    /** As in a server's statistics, where only the leader lists the others: tools report a replica that is not called current. */
+    MetaCluster forStatistics() {
+        boolean isOfLeader = !leader.isEmpty()
+                && replicas.stream().noneMatch(other -> other.name().equals(leader));
+        return isOfLeader
+                ? this
+                : new MetaCluster(
+                        name,
+                        leader,
+                        peer,
+                        List.of(),
+                        clusterSize,
+                        quorumNeeded,
+                        pending,
+                        pendingRequests,
+                        pendingInfos,
+                        snapshot);
     }
 }

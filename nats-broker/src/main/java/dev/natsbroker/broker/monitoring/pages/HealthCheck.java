@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.monitoring.pages;
 
+import dev.natsbroker.broker.jetstream.cluster.FollowedStream;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.LaneFigures;
@@ -67,20 +68,23 @@ public final class HealthCheck {
                 : JetStreamProblems.ofCluster(
                         new LaneInquiry().cluster(jetStream),
                         (account, stream) -> !metaOnly && asset.includes(account, stream));
-        boolean skipsStreams =
-                enabledOnly || serverOnly || metaOnly && jetStream.cluster() != null || isFollowed(jetStream, asset);
-        return ofCluster.isEmpty()
-                ? check(jetStream.engine(), skipsStreams, asset, details)
-                : answer(ofCluster, details);
+        if (!ofCluster.isEmpty()) {
+            return answer(ofCluster, details);
+        }
+        boolean skipsStreams = enabledOnly || serverOnly || metaOnly && jetStream.cluster() != null;
+        List<FollowedStream> followed = skipsStreams || asset.stream().isEmpty()
+                ? List.of()
+                : new LaneInquiry().followed(jetStream, asset::includes);
+        if (followed.stream().anyMatch(stream -> lacksConsumer(stream, asset))) {
+            return unavailable(NOT_FOUND, List.of(missingConsumer(asset)), details);
+        }
+        return check(jetStream.engine(), skipsStreams || !followed.isEmpty(), asset, details);
     }
 
-    /** Whether one stream or consumer is asked for, of which this server has a replica that does not lead. */
-    private static boolean isFollowed(JetStreamView jetStream, Asset asset) {
-        return !asset.stream().isEmpty()
-                && new LaneInquiry()
-                        .followed(jetStream, asset::includes).stream()
-                                .anyMatch(stream -> asset.consumer().isEmpty()
-                                        || stream.consumers().contains(asset.consumer()));
+    private static boolean lacksConsumer(FollowedStream stream, Asset asset) {
+        return !asset.consumer().isEmpty()
+                && stream.consumers().stream()
+                        .noneMatch(consumer -> consumer.name().equals(asset.consumer()));
     }
 
     private List<JetStreamProblem> ofMemory() {
@@ -164,9 +168,10 @@ public final class HealthCheck {
                 || consumers != null
                         && consumers.snapshot().stream()
                                 .anyMatch(consumer -> consumer.name().equals(asset.consumer()));
-        if (isThere) {
-            return null;
-        }
+        return isThere ? null : missingConsumer(asset);
+    }
+
+    private static Healthz.Problem missingConsumer(Asset asset) {
         String error = "JetStream consumer " + quote(asset.consumer()) + " not found for stream "
                 + quote(asset.stream()) + " on account " + quote(asset.account());
         return new Healthz.Problem("CONSUMER", asset.account(), asset.stream(), asset.consumer(), error);

@@ -78,8 +78,9 @@ public final class MonitoringPages implements Pages {
         byPath.put("/routez", new RoutezSource(view)::read);
         addCounted("/gatewayz", new GatewayzSource(view)::read);
         addCounted("/leafz", new LeafzSource(view)::read);
-        JszSource jsz = new JszSource(view);
-        addCounted("/jsz", query -> Page.json(jsz.read(JszOptions.of(query))));
+        JszSource jsz = new JszSource(
+                view, id -> AccountClaims.of(view.accountToken(id)).nameOr(id));
+        addCounted("/jsz", query -> jsz.read(JszOptions.of(query)));
         byPath.put("/raftz", (query, counted) -> new RaftzSource(view).read(query));
     }
 

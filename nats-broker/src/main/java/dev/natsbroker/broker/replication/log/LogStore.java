@@ -70,6 +70,11 @@ public final class LogStore implements AutoCloseable {
         return durable;
     }
 
+    /** The size of the entries in the files. */
+    public long bytes() {
+        return segments.bytes();
+    }
+
     /** The latest vote. */
     public Vote vote() {
         return note.vote();

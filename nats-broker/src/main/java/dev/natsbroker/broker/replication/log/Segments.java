@@ -100,6 +100,14 @@ final class Segments implements AutoCloseable {
         return holder.getValue().read(disk, from, to, bytesMax);
     }
 
+    long bytes() {
+        long bytes = 0;
+        for (Segment segment : byFirst.values()) {
+            bytes += segment.bytes();
+        }
+        return bytes;
+    }
+
     /** The last index of the whole files that lie more than {@code tailBytes} before the end of entry {@code index}; -1 if there are none. */
     long dispensable(long index, long tailBytes) {
         long kept = 0;

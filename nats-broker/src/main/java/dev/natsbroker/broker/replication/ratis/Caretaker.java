@@ -61,7 +61,13 @@ final class Caretaker implements Engine.Keeper {
         }
         LogStore last = store;
         return new GroupStatus(
-                last == null ? 0 : last.vote().term(), null, seat.events.committed(), Set.of(), List.of(), trouble);
+                last == null ? 0 : last.vote().term(),
+                null,
+                seat.events.committed(),
+                Set.of(),
+                List.of(),
+                trouble,
+                GroupStatus.Stored.NOTHING);
     }
 
     /** A full disk does not keep a server from starting. */

@@ -211,6 +211,12 @@ final class Engine {
                 : seat.line("has not admitted this server yet: start a majority of its other members");
         List<GroupStatus.Follower> followers =
                 leadership.voters().map(feed -> feed.status(committed)).toList();
-        return new GroupStatus(info().getCurrentTerm(), leader, committed, voters, followers, trouble);
+        return new GroupStatus(info().getCurrentTerm(), leader, committed, voters, followers, trouble, stored());
+    }
+
+    private GroupStatus.Stored stored() {
+        Outline outline = store.outline();
+        String votedFor = Peers.serverOf(RaftPeerId.valueOf(store.vote().candidate()));
+        return new GroupStatus.Stored(outline.base().index() + 1, outline.last(), store.bytes(), votedFor);
     }
 }

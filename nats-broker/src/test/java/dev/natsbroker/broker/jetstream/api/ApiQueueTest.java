@@ -64,7 +64,8 @@ class ApiQueueTest {
                 options,
                 "S",
                 "2.15.1");
-        return new ServedAccount(context, core, null, new RoutedPublisher(router, core, () -> 0));
+        return new ServedAccount(
+                context, core, null, new RoutedPublisher(router, core, () -> 0), new RequestReports("S", null));
     }
 
     private boolean offer(ApiEndpoint endpoint, MessageOrigin origin, String subject) {

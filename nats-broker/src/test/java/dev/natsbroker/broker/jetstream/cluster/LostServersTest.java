@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.Folders;
+import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.monitoring.meters.BrokerMeters;
 import dev.natsbroker.broker.runtime.Await;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -125,7 +126,8 @@ class LostServersTest {
     }
 
     @Test
-    void shouldReplaceARemovedServer() {
+    void shouldReplaceARemovedServer() throws InterruptedException {
+        Subscription updates = app.connection().subscribe("$JS.EVENT.ADVISORY.STREAM.UPDATED.s");
         cluster.stop("S3");
         ClusterClient system = cluster.connect("S1", "sys");
         assertThat(codeOf(system.api("SERVER.REMOVE", "{'peer':'S9'}"))).isEqualTo(10044);
@@ -134,6 +136,7 @@ class LostServersTest {
         cluster.start("S4");
 
         cluster.await("the move", () -> app.serversOf("s").equals(Set.of("S1", "S2", "S4")));
+        assertThat(updates.nextMessage(Await.LIMIT)).isNotNull();
         cluster.awaitHealthy()
                 .await(
                         "three voters",
@@ -238,6 +241,8 @@ class LostServersTest {
     @Test
     void shouldAdviseOfALostQuorum() throws InterruptedException {
         Subscription advisories = app.connection().subscribe("$JS.EVENT.ADVISORY.*.QUORUM_LOST.>");
+        Subscription ofSystem =
+                cluster.connect("S1", "sys").connection().subscribe("$JS.EVENT.ADVISORY.STREAM.QUORUM_LOST.s");
 
         cluster.stop("S3");
         cluster.stop("S2");
@@ -246,6 +251,10 @@ class LostServersTest {
                 .isEqualTo("$JS.EVENT.ADVISORY.STREAM.QUORUM_LOST.s");
         assertThat(advisories.nextMessage(Await.LIMIT).getSubject())
                 .isEqualTo("$JS.EVENT.ADVISORY.CONSUMER.QUORUM_LOST.s.c");
+        assertThat(GoJson.tree(ofSystem.nextMessage(Await.LIMIT).getData())
+                        .path("account")
+                        .asString())
+                .isEqualTo("APP");
     }
 
     @Test

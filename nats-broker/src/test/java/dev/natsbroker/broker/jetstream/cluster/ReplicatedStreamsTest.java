@@ -352,7 +352,10 @@ class ReplicatedStreamsTest {
         ClusterClient system = cluster.connect("S1", "sys");
         cluster.await("S3 as the meta leader", () -> {
             system.api("META.LEADER.STEPDOWN", "{'placement':{'preferred':'S3'}}");
-            return cluster.page("S3", "/jsz").at("/meta_cluster/replicas").size() == 2;
+            return cluster.page("S3", "/jsz")
+                    .at("/meta_cluster/leader")
+                    .asString("")
+                    .equals("S3");
         });
 
         for (String server : cluster.names()) {

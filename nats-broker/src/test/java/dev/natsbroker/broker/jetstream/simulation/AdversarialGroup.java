@@ -285,7 +285,8 @@ final class AdversarialGroup {
                     known,
                     stored.last < 0 ? Set.of() : Set.copyOf(voters), // a member learns them from its log
                     followers,
-                    null);
+                    null,
+                    GroupStatus.Stored.NOTHING);
         }
 
         @Override

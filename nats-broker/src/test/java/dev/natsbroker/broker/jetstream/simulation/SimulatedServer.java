@@ -140,7 +140,8 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                 world.random,
                 this,
                 disk,
-                storage()));
+                storage(),
+                () -> null));
         node = new ClusterNode(
                 engine,
                 new ClusterParts(

@@ -40,6 +40,36 @@ class ConsumerStateTest {
         assertThat(describe(state)).isEqualTo("delivered 0/4 floor 0/4 skip 0 pending 0 redelivered 0 []");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldCarryTheTimeOfTheLastDeliveryToAReplica(boolean isAcked) {
+        ConsumerState state = new ConsumerState();
+        state.deliver(1, 100, isAcked);
+        state.log(store);
+
+        ConsumerState replica = new ConsumerState();
+        log.forEach(effect -> replica.apply(effect, 0, effect.length));
+
+        assertThat(replica.lastDeliveryNanos()).isEqualTo(100);
+        assertThat(replica.lastAckNanos()).isZero();
+    }
+
+    @Test
+    void shouldCarryTheTimeOfTheLastAcknowledgementToAReplica() {
+        ConsumerState state = new ConsumerState();
+        state.deliver(1, 100, true);
+        state.ack(state.pending().find(1));
+        state.ackedAt(200);
+        state.deliver(2, 300, true);
+        state.log(store);
+
+        ConsumerState replica = new ConsumerState();
+        log.forEach(effect -> replica.apply(effect, 0, effect.length));
+
+        assertThat(replica.lastAckNanos()).isEqualTo(200);
+        assertThat(replica.lastDeliveryNanos()).isEqualTo(300);
+    }
+
     @Test
     void shouldLogRunsInAFewBytes() {
         ConsumerState state = new ConsumerState();

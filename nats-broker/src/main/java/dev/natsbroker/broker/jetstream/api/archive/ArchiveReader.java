@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.api.archive;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -7,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 public final class ArchiveReader {
     private static final int VARINT_MAX = 10;
     private static final long PART_MAX = 64L << 20;
+
+    /** A tar file of nats-server's store begins with the name of its first file. */
+    private static final byte[] OLD_FORMAT = "meta.inf".getBytes(StandardCharsets.US_ASCII);
 
     private final S2Reader packed = new S2Reader();
     private byte[] bytes = new byte[0];
@@ -67,6 +71,11 @@ public final class ArchiveReader {
         int length = ArchiveWriter.MAGIC.length;
         if (end - start < length) {
             return false;
+        }
+        if (Arrays.equals(bytes, start, start + length, OLD_FORMAT, 0, OLD_FORMAT.length)) {
+            throw new ArchiveException(
+                    "the archive has the format of nats-server before 2.15, which this server cannot read:"
+                            + " restore it with nats-server 2.15 or later, and take a new backup there");
         }
         if (!Arrays.equals(bytes, start, start + length, ArchiveWriter.MAGIC, 0, length)) {
             throw new ArchiveException("unexpected archive format");

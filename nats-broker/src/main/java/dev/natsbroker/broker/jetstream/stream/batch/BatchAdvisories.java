@@ -5,7 +5,9 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.JsonWritable;
+import dev.natsbroker.broker.message.Publisher;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /** Tells who listens of batches that were given up. Owned by the lane. */
 final class BatchAdvisories {
@@ -22,8 +24,17 @@ final class BatchAdvisories {
     }
 
     void abandoned(String batch, AtomicBatch.Abandoned reason) {
+        publish(stream.host().publisher(), null, batch, reason);
+        Publisher system = stream.host().systemPublisher();
+        if (system != null) {
+            publish(system, stream.host().account(), batch, reason);
+        }
+    }
+
+    /** @param account named for the system account only */
+    private void publish(Publisher publisher, @Nullable String account, String batch, AtomicBatch.Abandoned reason) {
         StreamHost host = stream.host();
-        if (!host.publisher().hasInterest(subject, 0, subject.length)) {
+        if (!publisher.hasInterest(subject, 0, subject.length)) {
             return;
         }
         JsonWritable advisory = json -> {
@@ -32,6 +43,9 @@ final class BatchAdvisories {
             json.writeStringProperty("id", new Nuid(stream.services().random()).next());
             json.writeStringProperty(
                     "timestamp", GoJson.text(stream.services().clock().now()));
+            if (account != null) {
+                json.writeStringProperty("account", account);
+            }
             json.writeStringProperty("stream", stream.config().name());
             String domain = host.domain();
             if (domain != null) {
@@ -41,6 +55,6 @@ final class BatchAdvisories {
             json.writeStringProperty("reason", reason.reason());
             json.writeEndObject();
         };
-        host.publisher().publish(host.outbound().to(subject).body(NO_HEADERS, GoJson.compact(advisory)));
+        publisher.publish(host.outbound().to(subject).body(NO_HEADERS, GoJson.compact(advisory)));
     }
 }

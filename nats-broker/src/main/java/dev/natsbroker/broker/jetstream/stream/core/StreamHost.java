@@ -24,6 +24,11 @@ public interface StreamHost {
     /** The way from the stream's lane to the subscribers of the account. */
     Publisher publisher();
 
+    /** The same to those of the system account; null if there is none. */
+    default @Nullable Publisher systemPublisher() {
+        return null;
+    }
+
     /** The lane's message for whatever is published next; whoever fills it publishes it at once. */
     OutboundMessage outbound();
 

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.runtime.Seeds;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
@@ -20,6 +23,19 @@ class ArchiveTest {
                     + "7273745f736571223a31110e9c7473223a22323032362d31312d32355431393a35363a32322e3831"
                     + "383238373033385a222c226c611d39050d963800246e756d5f7375626a65630130a4312c22636f6e"
                     + "73756d65725f636f756e74223a307d01fcb6a489abfdb0eb310100025368690000000000");
+
+    @Test
+    void shouldSayWhatToDoWithATarFileOfAnOlderNatsServer() {
+        byte[] tar = Arrays.copyOf("meta.inf".getBytes(StandardCharsets.US_ASCII), 100);
+        ByteBuffer framed = ByteBuffer.allocate(118).order(ByteOrder.LITTLE_ENDIAN);
+        framed.putInt(S2Frame.STREAM_ID | S2Frame.S2_ID.length << 8).put(S2Frame.S2_ID);
+        framed.putInt(S2Frame.AS_IT_IS | (S2Frame.CHECKSUM_LENGTH + tar.length) << 8);
+        framed.putInt(S2Frame.checksum(tar, 0, tar.length)).put(tar);
+        ArchiveReader reader = new ArchiveReader();
+        reader.add(framed.array(), 0, framed.position());
+
+        assertThatThrownBy(reader::next).hasMessageContaining("restore it with nats-server 2.15 or later");
+    }
 
     @Test
     void shouldReadWhatTheReferenceHasPacked() {

@@ -1,10 +1,8 @@
-package dev.natsbroker.broker.jetstream.cluster;
+package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.events.Advisory;
-import dev.natsbroker.broker.jetstream.engine.ServerNames;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.info.PeerInfo;
-import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,7 +19,7 @@ import tools.jackson.core.JsonGenerator;
  * @param type its whole type
  * @param fields its fields in their order
  */
-record ClusterAdvisory(String subject, String type, Map<String, Object> fields) implements Advisory {
+public record ClusterAdvisory(String subject, String type, Map<String, Object> fields) implements Advisory {
 
     private static ClusterAdvisory of(String subject, String type) {
         return new ClusterAdvisory(PREFIX + subject, TYPE_PREFIX + type, new LinkedHashMap<>());
@@ -33,35 +31,46 @@ record ClusterAdvisory(String subject, String type, Map<String, Object> fields) 
     }
 
     /** About a stream, or about one of its consumers. */
-    private static ClusterAdvisory about(StreamKey stream, @Nullable String consumer, String event) {
+    private static ClusterAdvisory about(String stream, @Nullable String consumer, String event) {
         String type = '_' + event.toLowerCase(Locale.ROOT);
-        String subject = '.' + event + '.' + stream.name();
+        String subject = '.' + event + '.' + stream;
         return consumer == null
-                ? of("STREAM" + subject, "stream" + type).with("stream", stream.name())
+                ? of("STREAM" + subject, "stream" + type).with("stream", stream)
                 : of("CONSUMER" + subject + '.' + consumer, "consumer" + type)
-                        .with("stream", stream.name())
+                        .with("stream", stream)
                         .with("consumer", consumer);
     }
 
-    static ClusterAdvisory leaderElected(StreamKey stream, @Nullable String consumer, ClusterInfo servers) {
+    /** A stream, or one of its consumers, has a new leader. */
+    public static ClusterAdvisory leaderElected(String stream, @Nullable String consumer, ClusterInfo servers) {
         return about(stream, consumer, "LEADER_ELECTED").ledBy(servers.leader(), servers.replicas());
     }
 
-    static ClusterAdvisory quorumLost(StreamKey stream, @Nullable String consumer, ClusterInfo servers) {
+    /** It has none. */
+    public static ClusterAdvisory quorumLost(String stream, @Nullable String consumer, ClusterInfo servers) {
         return about(stream, consumer, "QUORUM_LOST").with("replicas", servers.replicas());
     }
 
-    static ClusterAdvisory metaLeaderElected(String leader, List<PeerInfo> others, String cluster) {
+    /** The meta group has a new leader. */
+    public static ClusterAdvisory metaLeaderElected(String leader, List<PeerInfo> others, String cluster) {
         return of("DOMAIN.LEADER_ELECTED", "domain_leader_elected")
                 .ledBy(leader, others)
                 .with("cluster", cluster);
     }
 
-    static ClusterAdvisory serverRemoved(ServerNames server, String cluster) {
+    /** A server does not belong to the cluster any more. */
+    public static ClusterAdvisory serverRemoved(ServerNames server, String cluster) {
         return of("SERVER.REMOVED", "server_removed")
                 .with("server", server.name())
                 .with("server_id", server.id())
                 .with("cluster", cluster);
+    }
+
+    /** The same for the system account, which has to be told whose stream it is. */
+    public ClusterAdvisory ofAccount(String account) {
+        ClusterAdvisory named = new ClusterAdvisory(subject, type, new LinkedHashMap<>()).with("account", account);
+        named.fields.putAll(fields);
+        return named;
     }
 
     private ClusterAdvisory ledBy(String leader, List<PeerInfo> others) {

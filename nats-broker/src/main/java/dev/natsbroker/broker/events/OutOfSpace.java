@@ -1,0 +1,29 @@
+package dev.natsbroker.broker.events;
+
+import tools.jackson.core.JsonGenerator;
+
+/**
+ * The disk of a server's streams has become full.
+ *
+ * @param server its name
+ * @param serverId its id
+ * @param cluster the name of its JetStream cluster; empty if it stands alone
+ */
+public record OutOfSpace(String server, String serverId, String cluster) implements Advisory {
+    @Override
+    public String subject() {
+        return PREFIX + "SERVER.OUT_OF_STORAGE";
+    }
+
+    @Override
+    public String type() {
+        return TYPE_PREFIX + "server_out_of_space";
+    }
+
+    @Override
+    public void writeFields(JsonGenerator json) {
+        json.writeStringProperty("server", server);
+        json.writeStringProperty("server_id", serverId);
+        json.writeStringProperty("cluster", cluster);
+    }
+}
