@@ -222,6 +222,11 @@ final class FaultPoints {
         }
 
         @Override
+        public boolean hasLiteralInterest(byte[] subject, byte @Nullable [] queue) {
+            return publisher.hasLiteralInterest(subject, queue);
+        }
+
+        @Override
         public boolean hasInterest(byte[] subject, byte[] queue) {
             return publisher.hasInterest(subject, queue);
         }

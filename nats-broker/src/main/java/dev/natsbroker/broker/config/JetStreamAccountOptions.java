@@ -11,7 +11,7 @@ import java.util.Map;
  * @param maxMemoryBytes bytes of all streams in memory
  * @param maxFileBytes bytes of all streams in files
  * @param maxStreams streams of the account
- * @param maxConsumers consumers of the account
+ * @param maxConsumers consumers of each stream of the account; 0 means no limit too
  * @param maxAckPending messages that one consumer may leave unacknowledged
  * @param maxBytesRequired whether each stream has to say how many bytes it may use
  * @param memoryMaxStreamBytes bytes that one stream in memory may ask for; zero is no limit, too

@@ -8,7 +8,7 @@ import java.time.Duration;
  * @param maxAckPending messages that a consumer may leave unacknowledged
  * @param maxRequestBatch messages that one pull may ask for
  * @param duplicateWindow longest window in which a stream looks for duplicates
- * @param defaultMaxConsumers consumers of a stream that sets no limit of its own; 1000 by default
+ * @param defaultMaxConsumers consumers of a stream if neither it nor its account sets a limit; 1000 by default
  * @param maxHaAssets replicated streams and consumers of this server; without effect, because streams share a few groups
  * @param batch what atomic batches may use
  */

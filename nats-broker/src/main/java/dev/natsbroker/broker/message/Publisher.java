@@ -25,6 +25,12 @@ public interface Publisher {
     boolean hasInterest(byte[] subject, byte[] queue);
 
     /**
+     * Whether somebody has subscribed to this very subject, without a wildcard: in queue group {@code queue}, or in none if that is null.
+     * Behind a gateway a wildcard counts too.
+     */
+    boolean hasLiteralInterest(byte[] subject, byte @Nullable [] queue);
+
+    /**
      * Tells from now on whether the requester in another account still listens, for whom {@code reply} stands in this one. Null if it stands for
      * nobody on this server. The result is owned by the same thread.
      */

@@ -54,6 +54,11 @@ public final class RoutedPublisher implements Publisher {
     }
 
     @Override
+    public boolean hasLiteralInterest(byte[] subject, byte @Nullable [] queue) {
+        return LiteralInterest.exists(routes.find(subject, 0, subject.length).matches(), subject, queue);
+    }
+
+    @Override
     public @Nullable BooleanSupplier interestBehind(byte[] reply) {
         return RequesterInterest.behind(reply, routes, router);
     }

@@ -267,4 +267,21 @@ class JetStreamAckTest extends JetStreamConformance {
         assertThat(advisory.path("reason").asString()).isEqualTo("Unacknowledged message was deleted");
         assertThat(js.info("K52", "C").path("num_ack_pending").asInt()).isZero();
     }
+
+    @Test
+    void shouldLeaveTheFloorBelowWhatWasGivenUpUntilALaterMessageIsAcknowledged() {
+        js.stream("GIVEN_UP", "");
+        js.consumer("GIVEN_UP", "c", "'max_deliver':1,'ack_wait':100000000");
+        js.publish("GIVEN_UP.a", "1");
+        js.fetch("GIVEN_UP", "c");
+        until("the end of the ack wait", () -> js.info("GIVEN_UP", "c").path("num_ack_pending").asInt() == 0);
+
+        assertThat(js.info("GIVEN_UP", "c").at("/ack_floor/stream_seq").asInt()).isZero();
+
+        js.consumer("GIVEN_UP", "c", "'max_deliver':1,'ack_wait':600000000000");
+        js.publish("GIVEN_UP.a", "2");
+        js.ack(js.fetch("GIVEN_UP", "c"), "+ACK");
+
+        assertThat(js.info("GIVEN_UP", "c").at("/ack_floor/stream_seq").asInt()).isEqualTo(2);
+    }
 }

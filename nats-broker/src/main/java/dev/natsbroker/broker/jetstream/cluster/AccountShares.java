@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.cluster;
 import dev.natsbroker.broker.jetstream.engine.AccountResources;
 import dev.natsbroker.broker.jetstream.engine.AccountTotals;
 import dev.natsbroker.broker.jetstream.engine.ClusterShare;
+import dev.natsbroker.broker.jetstream.engine.ConsumerEntry;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.engine.StreamCopy;
@@ -46,6 +47,7 @@ final class AccountShares {
                 StreamConsumers consumers = entry.consumers();
                 if (consumers != null) {
                     byReplicas.merge(entry.config().numReplicas(), usageOf(entry, consumers), Usage::plus);
+                    countConsumers(entry, consumers, byReplicas);
                 }
             }
             if (byReplicas.isEmpty() && account.core().connections() > 0) {
@@ -68,7 +70,17 @@ final class AccountShares {
                 entry.config().numReplicas(),
                 memory ? bytes : 0,
                 memory ? 0 : bytes,
-                consumers.snapshot().size());
+                0);
+    }
+
+    /** A consumer belongs to the tier of its own replicas, which may be fewer than those of its stream. */
+    private static void countConsumers(StreamEntry entry, StreamConsumers consumers, Map<Integer, Usage> byReplicas) {
+        for (ConsumerEntry consumer : consumers.snapshot()) {
+            if (!consumer.config().direct()) {
+                int replicas = consumer.config().replicasIn(entry.config());
+                byReplicas.merge(replicas, new Usage(entry.account().name(), replicas, 0, 0, 1), Usage::plus);
+            }
+        }
     }
 
     /** Gives each account what is left of its limits; called right after this server's count has entered the roster. */
@@ -80,8 +92,7 @@ final class AccountShares {
             AccountResources resources = account.resources();
             resources.share(new ClusterShare(
                     ceilings(resources, usage, true),
-                    ceilings(resources, usage, false),
-                    consumerCeilings(resources, usage)));
+                    ceilings(resources, usage, false)));
             report(resources, usage);
         }
         countFollowed();
@@ -118,18 +129,6 @@ final class AccountShares {
                 ceilings[replicas] = tier.bytesMax(memory) < 0
                         ? -1
                         : Math.max(0, resources.usage().used(memory) + left);
-            }
-        }
-        return ceilings;
-    }
-
-    private static long[] consumerCeilings(AccountResources resources, List<Usage> usage) {
-        long[] ceilings = new long[REPLICAS_MAX + 1];
-        for (int replicas = 1; replicas <= REPLICAS_MAX; replicas++) {
-            Tier tier = Tier.of(resources.limits(), replicas);
-            if (tier != null) {
-                long max = tier.limits().maxConsumers();
-                ceilings[replicas] = max < 0 ? -1 : Math.max(0, resources.consumers() + max - tier.consumers(usage));
             }
         }
         return ceilings;

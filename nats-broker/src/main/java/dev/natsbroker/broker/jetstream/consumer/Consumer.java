@@ -264,7 +264,7 @@ public final class Consumer implements StreamListener {
         }
         if (isTouched) {
             isTouched = false;
-            requests.touch(context.clock.nanoTime());
+            inactivity.acknowledged(context.clock.nanoTime());
             acks.settle();
         }
         Delivery.End end = pause.isActive() ? Delivery.End.NO_RECEIVER : delivery.round();
@@ -463,7 +463,7 @@ public final class Consumer implements StreamListener {
             state.log(consumerStore);
             consumerStore.delete(); // first: if it fails, the consumer is still there
             deleted();
-            // Messages that were given up lie below the ack floor.
+            // Messages that were given up may lie below the ack floor.
             context.stream.interestLost(context.filter(), context.store.firstSequence());
         }
     }

@@ -38,6 +38,14 @@ final class Inactivity {
         }
     }
 
+    /** Acknowledgements have come: the threshold counts from now, and what was pending may not have to be waited for any more. */
+    void acknowledged(long nowNanos) {
+        requests.touch(nowNanos);
+        if (thresholdNanos > 0) {
+            alarm.in(thresholdNanos);
+        }
+    }
+
     void stop() {
         alarm.cancel();
     }
@@ -52,15 +60,19 @@ final class Inactivity {
     }
 
     private long pushWait() {
-        return push.isOpen() ? thresholdNanos : push.lostNanos() + thresholdNanos - context.clock.nanoTime();
+        return push.isOpen() ? thresholdNanos : Math.max(leftSince(push.lostNanos()), leftSince(requests.lastActiveNanos()));
     }
 
     private long pullWait() {
-        long idle = context.clock.nanoTime() - requests.lastActiveNanos();
-        if (idle < thresholdNanos) {
-            return thresholdNanos - idle;
+        if (requests.count() > 0) { // first: a request that expires here is activity
+            return thresholdNanos;
         }
-        return requests.count() > 0 ? thresholdNanos : pendingWait();
+        long left = leftSince(requests.lastActiveNanos());
+        return left > 0 ? left : pendingWait();
+    }
+
+    private long leftSince(long activeNanos) {
+        return thresholdNanos - (context.clock.nanoTime() - activeNanos);
     }
 
     /** Who processes a message may be silent until its ack wait is over. */

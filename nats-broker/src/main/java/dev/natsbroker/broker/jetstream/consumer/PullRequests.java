@@ -38,7 +38,7 @@ final class PullRequests {
         return ring.isEmpty();
     }
 
-    /** When the last request came or the last message was delivered. */
+    /** When the last request came or expired, or the last message was delivered or acknowledged. */
     long lastActiveNanos() {
         return lastActiveNanos;
     }
@@ -156,7 +156,7 @@ final class PullRequests {
         PullRequest request = ring.head();
         while (request != null) {
             if (request.isExpired(nowNanos)) {
-                end(request, "408 Request Timeout");
+                expire(request, nowNanos);
             } else if (request.hasImporterLeft()) {
                 end(request, "408 Interest Expired");
             } else {
@@ -240,7 +240,7 @@ final class PullRequests {
         for (PullRequest request = ring.head(); request != null; request = next) {
             next = request.next;
             if (request.isExpired(nowNanos)) {
-                end(request, "408 Request Timeout");
+                expire(request, nowNanos);
             } else if (request.asked.noWait && isOver(request, drained, nowNanos)) {
                 ring.remove(request);
                 statuses.send(request.reply, "404 No Messages");
@@ -271,6 +271,12 @@ final class PullRequests {
 
     private static boolean isHeartbeatDue(PullRequest request, long nowNanos) {
         return request.hasHeartbeat() && request.heartbeatNanos - nowNanos <= 0;
+    }
+
+    /** A client that has waited until now was active until now. */
+    private void expire(PullRequest request, long nowNanos) {
+        lastActiveNanos = nowNanos;
+        end(request, "408 Request Timeout");
     }
 
     private void end(PullRequest request, String line) {

@@ -74,11 +74,9 @@ final class PushDelivery {
         isOpen();
     }
 
+    /** Who listens to a wildcard, or in another queue group, has not come for this consumer and would use up its messages. */
     private boolean hasInterest() {
-        byte[] queue = group;
-        return queue == null
-                ? context.host.publisher().hasInterest(target, 0, target.length)
-                : context.host.publisher().hasInterest(target, queue);
+        return context.host.publisher().hasLiteralInterest(target, group);
     }
 
     /** Looks whether anybody listens. */

@@ -14,7 +14,7 @@ final class ResetRules {
     /** The sequence to go on at; throws what the API answers. */
     long check(long sequence) {
         if (sequence == 0) {
-            return context.state.floorStream() + 1;
+            return context.state.settledStream() + 1;
         }
         long wanted = sequence < 0 ? Long.MAX_VALUE : sequence; // unsigned on the wire
         switch (context.config().deliverPolicy()) {

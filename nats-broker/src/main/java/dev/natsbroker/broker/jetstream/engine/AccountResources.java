@@ -63,12 +63,6 @@ public final class AccountResources {
         share = latest;
     }
 
-    /** How many consumers the account may have on this server when one is added to a stream with so many replicas; negative for any number. */
-    long consumersMax(int replicas) {
-        ClusterShare known = share;
-        return known == null ? limits.maxConsumers() : known.consumerCeilings()[replicas];
-    }
-
     /** The limits of streams with so many replicas. */
     JetStreamAccountOptions limitsOf(int replicas) {
         return limits.tiers().getOrDefault("R" + replicas, limits);
@@ -83,17 +77,7 @@ public final class AccountResources {
         return server.hasRoomFor(memory, bytes) ? null : StreamHost.Refusal.SERVER;
     }
 
-    /** Counts one more consumer, unless there are too many. Any thread. */
-    boolean tryAddConsumer(int replicas) {
-        long max = consumersMax(replicas);
-        if (consumers.incrementAndGet() > max && max >= 0) {
-            consumers.decrementAndGet();
-            return false;
-        }
-        return true;
-    }
-
-    /** Counts a recovered consumer. Any thread. */
+    /** Counts one more consumer. Any thread. */
     void addConsumer() {
         consumers.incrementAndGet();
     }

@@ -5,9 +5,8 @@ package dev.natsbroker.broker.jetstream.engine;
  *
  * @param memoryCeilings by the number of a stream's replicas: up to where the account's usage on this server may grow; negative for no limit
  * @param fileCeilings the same for files
- * @param consumerCeilings the same for the number of consumers
  */
-public record ClusterShare(long[] memoryCeilings, long[] fileCeilings, long[] consumerCeilings) {
+public record ClusterShare(long[] memoryCeilings, long[] fileCeilings) {
 
     boolean hasRoomFor(StorageUsage here, boolean memory, long bytes, int replicas) {
         long ceiling = (memory ? memoryCeilings : fileCeilings)[replicas];

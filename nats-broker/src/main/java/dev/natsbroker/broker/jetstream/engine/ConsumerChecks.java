@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.engine;
 
+import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
@@ -24,25 +25,48 @@ final class ConsumerChecks {
         }
     }
 
-    /** Fails if the stream or the account has as many consumers as it may have. */
-    static void requirePlace(ConsumerConfig config, StreamConsumers consumers, JetStreamAccount account) {
-        if (config.direct() || config.sourcing()) {
-            return;
+    /** The limits that hold for a consumer: those of the tier of its own replicas. Fails if the account has no such tier. */
+    static JetStreamAccountOptions limitsOf(ConsumerConfig config, StreamConfig stream, JetStreamAccount account) {
+        int replicas = isLimited(config) ? config.replicasIn(stream) : stream.numReplicas();
+        JetStreamAccountOptions limits = account.resources().limits();
+        JetStreamAccountOptions tier = limits.tiers().isEmpty() ? limits : limits.tiers().get("R" + replicas);
+        if (tier == null) {
+            throw JetStreamError.NO_LIMITS.toException();
         }
-        long max = maxOf(consumers.stream().config(), account);
-        long ofAccount =
-                account.resources().consumersMax(consumers.stream().config().numReplicas());
-        boolean isAccountFull = ofAccount >= 0 && account.resources().consumers() >= ofAccount;
-        if (isAccountFull || max > 0 && consumers.count() >= max) {
+        return tier;
+    }
+
+    /** Fails if the stream has as many consumers as it, its account or the server allows. */
+    static void requirePlace(
+            ConsumerConfig config, Collection<ConsumerConfig> others, StreamConfig stream, JetStreamAccount account) {
+        requirePlaceInTier(config, others, stream, account);
+        long max = stream.maxConsumers() > 0 || limitsOf(config, stream, account).maxConsumers() > 0
+                ? stream.maxConsumers()
+                : account.context().options().limits().defaultMaxConsumers();
+        if (isLimited(config) && max > 0 && others.stream().filter(ConsumerChecks::isLimited).count() >= max) {
             throw JetStreamError.MAXIMUM_CONSUMERS_LIMIT.toException();
         }
     }
 
-    /** How many consumers a stream may have; not positive for any number. */
-    static long maxOf(StreamConfig stream, JetStreamAccount account) {
-        return stream.maxConsumers() > 0
-                ? stream.maxConsumers()
-                : account.context().options().limits().defaultMaxConsumers();
+    /** The same for the limit of the account alone, which holds for each of its streams. */
+    static void requirePlaceInTier(
+            ConsumerConfig config, Collection<ConsumerConfig> others, StreamConfig stream, JetStreamAccount account) {
+        long max = limitsOf(config, stream, account).maxConsumers();
+        if (max <= 0 || !isLimited(config)) {
+            return;
+        }
+        boolean hasTiers = !account.resources().limits().tiers().isEmpty();
+        long inTier = others.stream()
+                .filter(other -> isLimited(other) && (!hasTiers || other.replicasIn(stream) == config.replicasIn(stream)))
+                .count();
+        if (inTier >= max) {
+            throw JetStreamError.MAXIMUM_CONSUMERS_LIMIT.toException();
+        }
+    }
+
+    /** The consumers that feed mirrors and sources do not count. */
+    private static boolean isLimited(ConsumerConfig config) {
+        return !config.direct() && !config.sourcing();
     }
 
     /** Fails if a new configuration of the stream has limits that its consumers violate. */

@@ -11,6 +11,8 @@ import dev.natsbroker.broker.jetstream.rules.ServerLimits;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.subject.Subjects;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -60,16 +62,13 @@ final class RestoreChecks {
     static void requireAllowed(Map<String, ConsumerArchive> consumers, StreamConfig stream, JetStreamAccount account) {
         AccountResources resources = account.resources();
         ServerLimits limits = StreamRules.limitsOf(account, resources.limitsOf(stream.numReplicas()));
-        long accountMax = resources.consumersMax(stream.numReplicas());
-        long ofAccount = resources.consumers();
+        List<ConsumerConfig> accepted = new ArrayList<>();
         for (Map.Entry<String, ConsumerArchive> consumer : consumers.entrySet()) {
             ConsumerConfig config = consumer.getValue().config();
-            ofAccount++;
             try {
                 requireValid(consumer.getKey(), config, stream, limits);
-                if (accountMax >= 0 && ofAccount > accountMax) {
-                    throw JetStreamError.MAXIMUM_CONSUMERS_LIMIT.toException();
-                }
+                ConsumerChecks.requirePlaceInTier(config, accepted, stream, account);
+                accepted.add(config);
             } catch (JetStreamException e) {
                 throw refusal("failed to add consumer " + Subjects.quote(consumer.getKey()) + ": " + e.error());
             }

@@ -165,7 +165,7 @@ public final class StreamConsumers {
         }
         ServerLimits limits = StreamRules.limitsOf(
                 entry.account(),
-                entry.account().resources().limitsOf(stream.config().numReplicas()));
+                ConsumerChecks.limitsOf(requested, stream.config(), entry.account()));
         ConsumerConfig config = ConsumerConfigRules.forCreate(
                 requested, stream.config(), pedantic, limits, stream.coveredFilterOf(requested));
         String name = nameOf(config);
@@ -176,14 +176,21 @@ public final class StreamConsumers {
             }
             return add(name, withThreshold(config, config.isDurable()));
         }
-        if (action == ConsumerAction.CREATE && !ConsumerConfigRules.isSame(config, existing.config())) {
+        if (action == ConsumerAction.CREATE && !isSame(config, existing.config())) {
             throw JetStreamError.CONSUMER_ALREADY_EXISTS.toException();
         }
         boolean mayStay = existing.config().isDurable() || existing.config().inactiveThresholdNanos() == 0;
         return update(existing, withThreshold(config, mayStay));
     }
 
-    /** What is not durable does not stay unused for ever. As in the reference this does not count when configurations are compared. */
+    /** A cluster of nats-servers takes the request of an ephemeral consumer again; a single one compares it with the threshold that it added. */
+    private boolean isSame(ConsumerConfig requested, ConsumerConfig existing) {
+        return ConsumerConfigRules.isSame(requested, existing)
+                || entry.account().context().isClustered()
+                        && ConsumerConfigRules.isSame(withThreshold(requested, requested.isDurable()), existing);
+    }
+
+    /** What is not durable does not stay unused for ever. */
     private static ConsumerConfig withThreshold(ConsumerConfig config, boolean mayStay) {
         return mayStay || config.inactiveThresholdNanos() != 0
                 ? config
@@ -195,23 +202,16 @@ public final class StreamConsumers {
     }
 
     private CompletableFuture<ConsumerEntry> add(String wantedName, ConsumerConfig config) {
-        ConsumerChecks.requirePlace(config, this, entry.account());
-        WorkQueueRules.checkNew(config, stream.config(), configsBut(null));
+        List<ConsumerConfig> others = configsBut(null);
+        ConsumerChecks.requirePlace(config, others, stream.config(), entry.account());
+        WorkQueueRules.checkNew(config, stream.config(), others);
         ConsumerChecks.requireValidLength(config);
-        if (!entry.account().resources().tryAddConsumer(stream.config().numReplicas())) {
-            throw JetStreamError.MAXIMUM_CONSUMERS_LIMIT.toException();
-        }
         String name = wantedName.isEmpty() ? freeName() : wantedName;
-        ConsumerEntry consumer;
-        try {
-            consumer = entry.account()
-                    .context()
-                    .consumers()
-                    .create(stream, config, name, stream.services().clock().now(), () -> idle(name));
-        } catch (RuntimeException e) {
-            entry.account().resources().removeConsumer();
-            throw e;
-        }
+        ConsumerEntry consumer = entry.account()
+                .context()
+                .consumers()
+                .create(stream, config, name, stream.services().clock().now(), () -> idle(name));
+        entry.account().resources().addConsumer();
         consumers.put(name, consumer);
         snapshot = List.copyOf(consumers.values());
         changed = Math.max(changed, consumer.position());

@@ -28,6 +28,7 @@ public final class StreamRules {
                 own.diskMaxStreamBytes(),
                 own.memoryMaxStreamBytes(),
                 own.maxAckPending(),
+ own.maxConsumers(),
                 account.context().isClustered());
     }
 

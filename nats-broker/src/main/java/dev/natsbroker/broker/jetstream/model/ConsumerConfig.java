@@ -109,6 +109,14 @@ public record ConsumerConfig(
         return !durableName.isEmpty();
     }
 
+    /** The number of replicas that decides its tier. If it names none, one that is not durable has one, unless the stream depends on its acks. */
+    public int replicasIn(StreamConfig stream) {
+        if (numReplicas > 0) {
+            return Math.min(numReplicas, stream.numReplicas());
+        }
+        return !isDurable() && stream.retention() == RetentionPolicy.LIMITS ? 1 : stream.numReplicas();
+    }
+
     /** Whether it delivers to a subject by itself, instead of to those who ask. */
     public boolean isPush() {
         return !deliverSubject.isEmpty();

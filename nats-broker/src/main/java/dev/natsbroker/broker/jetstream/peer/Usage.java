@@ -7,7 +7,7 @@ package dev.natsbroker.broker.jetstream.peer;
  * @param replicas how many replicas these streams have
  * @param memoryBytes the size of the memory streams
  * @param fileBytes the size of the file streams
- * @param consumers the number of their consumers
+ * @param consumers the number of consumers with so many replicas
  * @param requests how many of the account's requests the server has answered
  * @param errors how many of them with an error
  */

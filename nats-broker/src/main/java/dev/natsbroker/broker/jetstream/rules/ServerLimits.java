@@ -13,6 +13,7 @@ import dev.natsbroker.broker.jetstream.model.StorageType;
  * @param fileStreamBytesMax largest {@code max_bytes} of the account's file streams, 0 or less for no limit
  * @param memoryStreamBytesMax the same for memory streams
  * @param accountMaxAckPending the account's limit of pending acknowledgements, 0 or less for no limit
+ * @param accountMaxConsumers how many consumers the account allows each stream, 0 or less for no limit
  * @param isClustered whether there are other servers that can hold replicas
  */
 public record ServerLimits(
@@ -23,10 +24,11 @@ public record ServerLimits(
         long fileStreamBytesMax,
         long memoryStreamBytesMax,
         long accountMaxAckPending,
+        long accountMaxConsumers,
         boolean isClustered) {
 
     /** No limits at all. */
-    public static final ServerLimits UNLIMITED = new ServerLimits(0, -1, 0, false, -1, -1, -1, false);
+    public static final ServerLimits UNLIMITED = new ServerLimits(0, -1, 0, false, -1, -1, -1, -1, false);
 
     /** The account's largest {@code max_bytes} for that storage, 0 or less for no limit. */
     long streamBytesMax(StorageType storage) {

@@ -81,6 +81,9 @@ public final class StreamConfigRules {
         config = StreamOriginRules.checked(config, isPedantic, streams);
         config = StreamSubjectRules.checked(config);
         checkBytes(config, limits);
+        refuseIf(
+                limits.accountMaxConsumers() > 0 && config.maxConsumers() > limits.accountMaxConsumers(),
+                JetStreamError.MAXIMUM_CONSUMERS_LIMIT);
         config = StreamTransformRules.checked(config, isPedantic);
         return withoutEmptyPlacement(config);
     }

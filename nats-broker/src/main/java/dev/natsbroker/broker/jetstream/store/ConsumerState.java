@@ -50,6 +50,12 @@ public final class ConsumerState implements DurableState {
         return floorStream;
     }
 
+    /** The stream sequence up to which nothing will be delivered again: everything is acknowledged, or was given up. */
+    public long settledStream() {
+        int first = pending.first();
+        return first == PendingMessages.NONE ? deliveredStream : Math.max(floorStream, pending.sequence(first) - 1);
+    }
+
     /** Up to this sequence only the last message of each subject is wanted; 0 if that does not matter. */
     public long skipUntil() {
         return skipUntil;
@@ -126,10 +132,10 @@ public final class ConsumerState implements DurableState {
         pending.progress(entry, time);
     }
 
-    /** A pending message was delivered as often as allowed. */
+    /** A pending message was delivered as often as allowed. That acknowledges nothing: the floor stays until a later message is acknowledged. */
     public void exhaust(int entry) {
         effects.record(EXHAUSTED, pending.sequence(entry));
-        applyExhausted(entry);
+        pending.exhaust(entry);
     }
 
     /**
@@ -204,7 +210,7 @@ public final class ConsumerState implements DurableState {
             case AGAIN -> applyAgain(pendingEntryOf(sequence), time);
             case ConsumerEffects.DELAYED -> pending.delay(pendingEntryOf(sequence), in.readLong());
             case PROGRESS -> pending.progress(pendingEntryOf(sequence), time);
-            case EXHAUSTED -> applyExhausted(pendingEntryOf(sequence));
+            case EXHAUSTED -> pending.exhaust(pendingEntryOf(sequence));
             case FLOOR -> applyFloor(sequence);
             case CEILING -> applyCeiling(sequence);
             default -> throw new IllegalArgumentException("Unknown effect " + kind);
@@ -270,15 +276,7 @@ public final class ConsumerState implements DurableState {
     private void applyAcked(int entry) {
         boolean wasFirst = entry == pending.first();
         pending.remove(entry);
-        if (wasFirst) {
-            moveFloor();
-        }
-    }
-
-    private void applyExhausted(int entry) {
-        boolean wasFirst = entry == pending.first();
-        pending.exhaust(entry);
-        if (wasFirst) {
+        if (wasFirst || pending.pendingCount() + pending.exhaustedCount() == 0) {
             moveFloor();
         }
     }

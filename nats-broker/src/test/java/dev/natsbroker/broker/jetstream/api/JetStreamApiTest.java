@@ -173,7 +173,7 @@ class JetStreamApiTest {
         assertThat(request("STREAM.CREATE.U", "{\"name\":\"U\"}")).contains("\"err_code\":10027");
         assertThat(request("CONSUMER.CREATE.S.C", "{\"stream_name\":\"S\",\"config\":{\"durable_name\":\"C\"}}"))
                 .contains("\"name\":\"C\"");
-        assertThat(request("CONSUMER.CREATE.T.C", "{\"stream_name\":\"T\",\"config\":{\"durable_name\":\"C\"}}"))
+        assertThat(request("CONSUMER.CREATE.S.D", "{\"stream_name\":\"S\",\"config\":{\"durable_name\":\"D\"}}"))
                 .contains("\"err_code\":10026");
         assertThat(request("INFO", "")).contains("\"reserved_storage\":4000,\"streams\":2,\"consumers\":1");
 

@@ -88,7 +88,10 @@ class OperatorClusterTest {
         cluster.await(
                 "the consumer in its tier",
                 () -> tenant.ok("INFO", "").at("/tiers/R2/consumers").asInt() == 1);
-        assertThat(codeOf(tenant.api("CONSUMER.CREATE.s", "{'stream_name':'s','config':{}}")))
+        assertThat(codeOf(tenant.api("CONSUMER.CREATE.s.second", "{'stream_name':'s','config':{'durable_name':'second'}}")))
                 .isEqualTo(10026);
+        assertThat(codeOf(tenant.api("CONSUMER.CREATE.s", "{'stream_name':'s','config':{}}")))
+                .as("an ephemeral consumer, whose tier is R1")
+                .isEqualTo(10120);
     }
 }

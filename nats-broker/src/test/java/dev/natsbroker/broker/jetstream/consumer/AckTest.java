@@ -200,12 +200,13 @@ class AckTest {
         assertThat(advisories.all().get(0).payload())
                 .startsWith("{\"type\":\"io.nats.jetstream.advisory.v1.max_deliver\",\"id\":\"")
                 .endsWith("\"stream\":\"S\",\"consumer\":\"C\",\"stream_seq\":1,\"deliveries\":2}");
-        assertThat(floor()).isEqualTo("2/1 of 2/1, pending 0");
+        assertThat(floor()).isEqualTo("0/0 of 2/1, pending 0");
         assertThat(fixture.lane.ask(() -> fixture.consumer().needs(1))).isTrue();
         assertThat(fixture.ackWithReply(String.valueOf(inbox.all().get(1).reply()), "")
                         .all())
                 .hasSize(1);
         assertThat(fixture.lane.ask(() -> fixture.consumer().needs(1))).isFalse();
+        assertThat(floor()).isEqualTo("2/1 of 2/1, pending 0");
     }
 
     @Test

@@ -53,7 +53,7 @@ class PushConsumerTest {
         fixture.lane.drain();
         assertThat(isBound()).isFalse();
         fixture.publish("s.a", "2");
-        fixture.lane.subscribe("*", null, inbox);
+        fixture.lane.subscribe("d", null, inbox);
         fixture.lane.drain();
 
         assertThat(payloads(inbox.all())).containsExactly("2");

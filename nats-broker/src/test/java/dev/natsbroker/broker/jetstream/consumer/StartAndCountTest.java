@@ -248,7 +248,48 @@ class StartAndCountTest {
         fixture.advance(Duration.ofSeconds(1));
         assertThat(fixture.inactive).isEmpty();
         fixture.advance(Duration.ofSeconds(1));
+
+        assertThat(fixture.inactive).isNotEmpty();
+    }
+
+    @Test
+    void shouldCountInactivityFromTheEndOfTheLastPull() {
+        fixture.create(c -> c.inactiveThresholdNanos(6_000_000_000L));
+        fixture.next("{\"batch\":1,\"expires\":6000000000}");
         fixture.advance(Duration.ofSeconds(6));
+
+        fixture.advance(Duration.ofSeconds(6));
+        assertThat(fixture.inactive).isEmpty();
+        fixture.advance(Duration.ofSeconds(1));
+
+        assertThat(fixture.inactive).isNotEmpty();
+    }
+
+    @Test
+    void shouldNotWaitForTheAckWaitOfWhatIsAcknowledged() {
+        fixture.publishMany(1);
+        fixture.create(c -> c.inactiveThresholdNanos(1_000_000_000L).ackWaitNanos(600_000_000_000L));
+        var inbox = fixture.next("1");
+        fixture.advance(Duration.ofSeconds(3));
+
+        fixture.ack(inbox.all().get(0), "");
+        fixture.advance(Duration.ofSeconds(1));
+        assertThat(fixture.inactive).isEmpty();
+        fixture.advance(Duration.ofSeconds(1));
+
+        assertThat(fixture.inactive).isNotEmpty();
+    }
+
+    @Test
+    void shouldKeepAPushConsumerWithoutSubscriberWhileAcknowledgementsCome() {
+        fixture.publishMany(1);
+        fixture.create(c -> c.deliverSubject("out").maxWaiting(0).inactiveThresholdNanos(2_000_000_000L));
+        fixture.advance(Duration.ofMillis(1_500));
+
+        fixture.ackWithReply("$JS.ACK.S.C.1.1.1.1.0", "+WPI");
+        fixture.advance(Duration.ofMillis(1_500));
+        assertThat(fixture.inactive).isEmpty();
+        fixture.advance(Duration.ofMillis(500));
 
         assertThat(fixture.inactive).isNotEmpty();
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The texts are those that nats-server 2.15.1 sent. */
 class StreamConfigRulesTest {
-    private static final ServerLimits LIMITS = new ServerLimits(60_000_000_000L, -1, 0, false, -1, -1, -1, false);
+    private static final ServerLimits LIMITS = new ServerLimits(60_000_000_000L, -1, 0, false, -1, -1, -1, -1, false);
     private static final Map<String, StreamConfig> STREAMS = Map.of(
             "o1",
                     ModelSamples.stream(

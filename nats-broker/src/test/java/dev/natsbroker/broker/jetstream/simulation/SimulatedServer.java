@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.jetstream.simulation;
 
 import dev.natsbroker.broker.account.Account;
-import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.config.LimitOptions;
 import dev.natsbroker.broker.disk.SimulatedDisk;
@@ -160,7 +159,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
             new JetStreamApi(context, publishers::of, node)
                     .serve(
                             account,
-                            engine.enable(account, JetStreamAccountOptions.unlimited())
+                            engine.enable(account, world.accountLimits)
                                     .join());
             control.atBatchEnd(publishers::flush);
             node.start();

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.simulation;
 
+import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.jetstream.peer.Pace;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +37,9 @@ final class World implements Pace {
             new PriorityQueue<>(Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::number));
     private long now;
     private long count;
+
+    /** Of the servers that start from now on. */
+    JetStreamAccountOptions accountLimits = JetStreamAccountOptions.unlimited();
 
     World(long seed) {
         this.random = new Random(seed * 0x9E3779B97F4A7C15L);

@@ -91,7 +91,7 @@ public final class ScheduledMessages implements MessageSchedules {
         long due = schedule == null ? MessageSchedule.NEVER : schedule.next(timeNanos, now());
         if (due != MessageSchedule.NEVER) {
             table.put(subject, sequence, due);
-        } else {
+        } else if (!from.hasValue(PublishHeader.SCHEDULER)) { // what one schedule publishes does not cancel another
             forget(subject, sequence);
         }
         if (from.hasValue(PublishHeader.SCHEDULE_NEXT) && from.hasValue(PublishHeader.SCHEDULER)) {
@@ -157,7 +157,7 @@ public final class ScheduledMessages implements MessageSchedules {
         StreamStore store = stream.store();
         long sequence = closed ? 0 : store.nextMatching(SubjectFilter.ALL, from);
         for (int i = 0; sequence > 0 && i < TURN; i++) {
-            if (store.read(sequence, message) && message.headersLength() > 0) {
+            if (store.read(sequence, message)) {
                 scanMessage(store);
             }
             sequence = store.nextMatching(SubjectFilter.ALL, sequence + 1);
@@ -174,17 +174,32 @@ public final class ScheduledMessages implements MessageSchedules {
     }
 
     private void scanMessage(StreamStore store) {
+        int start = message.subjectOffset();
+        int length = message.subjectLength();
         headers.scan(message.buffer(), message.headersOffset(), message.headersLength());
-        if (headers.hasValue(PublishHeader.SCHEDULE) || headers.hasValue(PublishHeader.SCHEDULER)) {
-            int start = message.subjectOffset();
-            int length = message.subjectLength();
-            if (store.lastOf(message.buffer(), start, length) == message.sequence()
-                    || !headers.hasValue(PublishHeader.SCHEDULE)) {
-                String subject = ScheduleChecks.key(message.buffer(), start, length);
-                take(message.sequence(), message.timeNanos(), subject, headers);
-            }
-            end(message.sequence(), headers); // a crash may have come between
+        if (!headers.hasValue(PublishHeader.SCHEDULE) && !headers.hasValue(PublishHeader.SCHEDULER)) {
+            storedPlain(message.sequence(), message.buffer(), start, length);
+            return;
         }
+        if (!headers.hasValue(PublishHeader.SCHEDULE) || !isReplaced(store)) {
+            take(message.sequence(), message.timeNanos(), ScheduleChecks.key(message.buffer(), start, length), headers);
+        }
+        end(message.sequence(), headers); // a crash may have come between
+    }
+
+    /** Whether a client has stored the last message on the subject of the schedule just read, which must not fire before the scan is there. */
+    private boolean isReplaced(StreamStore store) {
+        long last = store.lastOf(message.buffer(), message.subjectOffset(), message.subjectLength());
+        if (last == message.sequence()) {
+            return false;
+        }
+        StoredMessage later = new StoredMessage();
+        if (!store.read(last, later)) {
+            return false;
+        }
+        PublishHeaders of = new PublishHeaders();
+        of.scan(later.buffer(), later.headersOffset(), later.headersLength());
+        return !of.hasValue(PublishHeader.SCHEDULER);
     }
 
     @Override

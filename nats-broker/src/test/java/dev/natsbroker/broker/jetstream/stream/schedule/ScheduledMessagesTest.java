@@ -249,4 +249,33 @@ class ScheduledMessagesTest {
         assertThat(lastOf("s.plan")).isEqualTo("none");
         assertThat(fixture.store().lastSequence()).isEqualTo(2);
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldFireAlthoughAnotherScheduleHasPublishedToItsSubject(boolean restarts) {
+        schedule("@at 2026-11-25T12:05:00Z");
+        fixture.publish("s.early", "", "Nats-Schedule: @at 2026-11-25T12:01:00Z", "Nats-Schedule-Target: s.plan");
+        fixture.advance(Duration.ofMinutes(2));
+        assertThat(lastOf("s.plan")).contains("Nats-Scheduler: s.early");
+        if (restarts) {
+            fixture.restart();
+        }
+
+        fixture.advance(Duration.ofMinutes(4));
+
+        assertThat(lastOf("s.target")).contains("Nats-Scheduler: s.plan");
+    }
+
+    @Test
+    void shouldStayCancelledAfterARestartIfAScheduleHasPublishedToItsSubjectSince() {
+        schedule("@at 2026-11-25T12:05:00Z");
+        fixture.publish("s.plan", "cancels");
+        fixture.publish("s.early", "", "Nats-Schedule: @at 2026-11-25T12:01:00Z", "Nats-Schedule-Target: s.plan");
+        fixture.advance(Duration.ofMinutes(2));
+
+        fixture.restart();
+        fixture.advance(Duration.ofMinutes(4));
+
+        assertThat(lastOf("s.target")).isEqualTo("none");
+    }
 }
