@@ -76,7 +76,7 @@ final class ServerProcess {
         BrokerOptions options = loaded.options();
         NatsLog log = openLog(options.log());
         openedLog = log;
-        loaded.notes().forEach(log::info);
+        loaded.notes().forEach(log::warn);
         LibraryLog.directTo(log);
         ignored.addAll(Signals.handle(this::handle, ProcessSignal.INT, ProcessSignal.TERM));
         Path pidFile = options.process().pidFile();
@@ -235,7 +235,7 @@ final class ServerProcess {
             }
             checkFiles(loaded.options(), running.options()); // the broker checks the rest before it changes anything
             loaded.warnings().forEach(log()::warn);
-            loaded.notes().forEach(log()::info);
+            loaded.notes().forEach(log()::warn);
             allowNamelessCertificates(loaded.options());
             running.reload(loaded.options());
             log().reconfigure(ServerLogSettings.of(loaded.options().log()));

@@ -102,7 +102,7 @@ public final class NatsBrokerOptionsMapper {
     private static BrokerOptions withFile(Path file, BrokerOptions base) {
         LoadedConfig loaded = ConfigLoader.ofProcess(MappingCheck.NONE).load(file.toString(), base);
         loaded.warnings().forEach(LOGGER::warn);
-        loaded.notes().forEach(LOGGER::info);
+        loaded.notes().forEach(LOGGER::warn);
         return loaded.options();
     }
 

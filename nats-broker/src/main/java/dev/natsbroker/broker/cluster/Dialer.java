@@ -28,6 +28,11 @@ public final class Dialer {
         /** The port of the next attempt. */
         int port();
 
+        /** How long one attempt may take. */
+        default Duration dialTimeout() {
+            return TIMEOUT;
+        }
+
         /** Whether the other server is connected already, so that there is nothing to do. */
         boolean isConnected();
 
@@ -104,7 +109,7 @@ public final class Dialer {
             isBusy = false;
             return;
         }
-        network.dial(connections, target.host(), target.port(), TIMEOUT, new Network.Caller() {
+        network.dial(connections, target.host(), target.port(), target.dialTimeout(), new Network.Caller() {
             @Override
             public void connected(Channel channel, LoopContext loop) {
                 // First: the connection may end at once, and has to be made again then.

@@ -101,7 +101,10 @@ final class AccountsReader {
             case "default_permissions" -> draft.defaultPermissions = permissions.read(value);
             case "mappings", "maps" -> draft.mappings = mappings.read(value);
             case "limits" -> draft.limits = limits(value);
-            case "nkey" -> requireAccountKey(value);
+            case "nkey" -> {
+                requireAccountKey(value);
+                problems.withoutEffect(key, value, "a configured account is known by its name");
+            }
             case "exports" -> draft.exports = sharing.exports(value);
             case "imports" -> draft.imports = sharing.imports(value);
             case "jetstream" -> draft.jetStream = jetStream.read(value);

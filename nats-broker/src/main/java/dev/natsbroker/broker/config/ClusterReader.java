@@ -57,7 +57,7 @@ final class ClusterReader {
             case "accounts" -> options.accounts(ConfigScalars.strings("accounts", value, problems));
             case "authorization" -> authorization(options, value);
             case "permissions" -> permissions(options, value);
-            case "compression" -> {} // declined, as the protocol allows
+            case "compression" -> LinkKeys.compression(key, value, problems);
             default -> time(options, key, value);
         }
     }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param rejectsUnknown whether only the clusters below may connect
  * @param connectBackoff whether the pauses between attempts get longer
  * @param remotes the other clusters; one that knows all others is enough
+ * @param writeDeadline how long another server may take nothing although bytes wait for it; null for that of clients
  */
 public record GatewayOptions(
         @Nullable String name,
@@ -28,7 +29,8 @@ public record GatewayOptions(
         @Nullable TlsOptions tls,
         boolean rejectsUnknown,
         boolean connectBackoff,
-        List<Remote> remotes) {
+        List<Remote> remotes,
+        @Nullable Duration writeDeadline) {
 
     /**
      * Another cluster.
@@ -50,6 +52,21 @@ public record GatewayOptions(
                     "gateway port " + port + " is out of range: use 1 to 65535, 0 for off, or -1 for a free port");
         }
         remotes = List.copyOf(remotes);
+    }
+
+    /** The components of version 0.2.0; the others have their defaults. */
+    public GatewayOptions(
+            @Nullable String name,
+            String host,
+            int port,
+            @Nullable String advertise,
+            @Nullable ServerLogin login,
+            @Nullable Duration timeout,
+            @Nullable TlsOptions tls,
+            boolean rejectsUnknown,
+            boolean connectBackoff,
+            List<Remote> remotes) {
+        this(name, host, port, advertise, login, timeout, tls, rejectsUnknown, connectBackoff, remotes, null);
     }
 
     /** The values that hold when nothing is configured. */
@@ -80,6 +97,7 @@ public record GatewayOptions(
         builder.rejectsUnknown = rejectsUnknown;
         builder.connectBackoff = connectBackoff;
         builder.remotes = remotes;
+        builder.writeDeadline = writeDeadline;
         return builder;
     }
 
@@ -95,6 +113,7 @@ public record GatewayOptions(
         private boolean rejectsUnknown;
         private boolean connectBackoff;
         private List<Remote> remotes = List.of();
+        private @Nullable Duration writeDeadline;
 
         private Builder() {}
 
@@ -148,10 +167,25 @@ public record GatewayOptions(
             return this;
         }
 
+        public Builder writeDeadline(@Nullable Duration writeDeadline) {
+            this.writeDeadline = writeDeadline;
+            return this;
+        }
+
         /** The record; throws {@link IllegalArgumentException} for a value out of range. */
         public GatewayOptions build() {
             return new GatewayOptions(
-                    name, host, port, advertise, login, timeout, tls, rejectsUnknown, connectBackoff, remotes);
+                    name,
+                    host,
+                    port,
+                    advertise,
+                    login,
+                    timeout,
+                    tls,
+                    rejectsUnknown,
+                    connectBackoff,
+                    remotes,
+                    writeDeadline);
         }
     }
 }

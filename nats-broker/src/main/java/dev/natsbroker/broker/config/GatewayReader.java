@@ -46,13 +46,19 @@ final class GatewayReader {
             case "authorization" -> authorization(options, value);
             case "tls" -> options.tls(tls.readForServers(value));
             case "advertise" -> options.advertise(emptyToNull(value.string()));
-            case "connect_retries" -> value.integer(); // all are tried until they are there
+            case "connect_retries" -> connectRetries(key, value);
             case "connect_backoff" -> options.connectBackoff(value.bool());
             case "reject_unknown_cluster", "reject_unknown" -> options.rejectsUnknown(value.bool());
             case "gateways" -> options.remotes(remotes(value));
-            case "write_deadline", "write_timeout" -> {} // as for all other servers
+            case "write_deadline" -> options.writeDeadline(ConfigScalars.positiveDuration(key, value, problems));
+            case "write_timeout" -> LinkKeys.writeTimeout(key, value, problems);
             default -> problems.unknownField(key, value);
         }
+    }
+
+    private void connectRetries(String key, ConfigValue value) {
+        value.integer();
+        problems.withoutEffect(key, value, "every known cluster is tried until it answers");
     }
 
     private static String name(ConfigValue value) {

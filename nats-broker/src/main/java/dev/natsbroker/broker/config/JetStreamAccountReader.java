@@ -64,14 +64,16 @@ final class JetStreamAccountReader {
         return truth;
     }
 
-    /** Without other servers there is no such traffic. */
-    private static void requireClusterTraffic(String key, ConfigValue value) {
+    private void requireClusterTraffic(String key, ConfigValue value) {
         String text = value.stringOrNull();
         if (text == null) {
             throw wrong("either 'system' or 'owner' string value", key, value);
         }
         if (!text.equals("system") && !text.equals("owner") && !text.isEmpty()) {
             throw wrong("'system' or 'owner' string value", key, value);
+        }
+        if (text.equals("owner")) {
+            problems.withoutEffect(key, value, "replicas always use the system account");
         }
     }
 

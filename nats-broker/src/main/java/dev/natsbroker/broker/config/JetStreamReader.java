@@ -36,6 +36,7 @@ final class JetStreamReader {
         addQueues();
         addEncryption();
         addClusterOnly();
+        addNeedless();
     }
 
     /** Adds the keys of the top level. */
@@ -199,17 +200,35 @@ final class JetStreamReader {
         UnsupportedParts.requireOff(key, value, NO_ENCRYPTION);
     }
 
-    /** Keys that only matter in a cluster, or for nats-server's own way to write files: checked, without effect. */
+    /** Keys that only matter in a cluster. */
     private void addClusterOnly() {
         fields.text(tag -> options.jetStream(js -> js.uniqueTag(tag.isEmpty() ? null : tag)), "unique_tag")
-                .add((key, value) -> extensionHint(value), "extension_hint")
-                .add((key, value) -> JetStreamSizes.storage(key, value), "max_outstanding_catchup")
-                .add((key, value) -> JetStreamSizes.absolute(key, value), "meta_compact")
-                .add((key, value) -> JetStreamSizes.absoluteStorage(key, value), "meta_compact_size")
-                .bool(sync -> {}, "meta_compact_sync")
-                .add(
-                        (key, value) -> JetStreamSizes.between(key, value, LEAST_CONCURRENT_IO, MOST_CONCURRENT_IO),
-                        "max_concurrent_io");
+                .add((key, value) -> extensionHint(value), "extension_hint");
+    }
+
+    /** Keys for nats-server's own way to replicate and to write files: checked, and named in the log. */
+    private void addNeedless() {
+        String compaction = "the log of the meta group is compacted by itself";
+        needless(
+                "max_outstanding_catchup",
+                JetStreamSizes::storage,
+                "a replica that catches up asks for one part at a time");
+        needless("meta_compact", JetStreamSizes::absolute, compaction);
+        needless("meta_compact_size", JetStreamSizes::absoluteStorage, compaction);
+        needless("meta_compact_sync", (key, value) -> value.bool(), compaction);
+        needless(
+                "max_concurrent_io",
+                (key, value) -> JetStreamSizes.between(key, value, LEAST_CONCURRENT_IO, MOST_CONCURRENT_IO),
+                "a fixed number of threads reads and writes the store");
+    }
+
+    private void needless(String name, Keys.Reader check, String reason) {
+        fields.add(
+                (key, value) -> {
+                    check.read(key, value);
+                    problems.withoutEffect(key, value, reason);
+                },
+                name);
     }
 
     private void extensionHint(ConfigValue value) {

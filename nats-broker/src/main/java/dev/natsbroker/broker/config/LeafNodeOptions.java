@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param remotes the servers that this one connects to
  * @param account the account of leaf nodes where nobody has to log in; null for the default account
  * @param authRequired whether leaf nodes have to log in even where clients need not
+ * @param writeDeadline how long another server may take nothing although bytes wait for it; null for that of clients
  */
 public record LeafNodeOptions(
         String host,
@@ -38,7 +39,8 @@ public record LeafNodeOptions(
         @Nullable String minVersion,
         List<LeafRemoteOptions> remotes,
         @Nullable String account,
-        boolean authRequired) {
+        boolean authRequired,
+        @Nullable Duration writeDeadline) {
 
     /** The port unless another one is named. */
     public static final int DEFAULT_PORT = 7422;
@@ -82,7 +84,8 @@ public record LeafNodeOptions(
                 minVersion,
                 remotes,
                 null,
-                false);
+                false,
+                null);
     }
 
     /** The values that hold when nothing is configured. */
@@ -145,6 +148,7 @@ public record LeafNodeOptions(
         builder.remotes = remotes;
         builder.account = account;
         builder.authRequired = authRequired;
+        builder.writeDeadline = writeDeadline;
         return builder;
     }
 
@@ -163,6 +167,7 @@ public record LeafNodeOptions(
         private List<LeafRemoteOptions> remotes = List.of();
         private @Nullable String account;
         private boolean authRequired;
+        private @Nullable Duration writeDeadline;
 
         private Builder() {}
 
@@ -231,6 +236,11 @@ public record LeafNodeOptions(
             return this;
         }
 
+        public Builder writeDeadline(@Nullable Duration writeDeadline) {
+            this.writeDeadline = writeDeadline;
+            return this;
+        }
+
         /** The record; throws {@link IllegalArgumentException} for a value out of range. */
         public LeafNodeOptions build() {
             return new LeafNodeOptions(
@@ -246,7 +256,8 @@ public record LeafNodeOptions(
                     minVersion,
                     remotes,
                     account,
-                    authRequired);
+                    authRequired,
+                    writeDeadline);
         }
     }
 }

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.config.value.ConfigScalars;
 import dev.natsbroker.broker.config.value.ConfigScalars.HostPort;
 import dev.natsbroker.broker.config.value.NkeyText;
 import dev.natsbroker.broker.config.value.Problems;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,6 +25,7 @@ final class LeafNodesReader {
     private final TlsReader tls;
     private final LeafRemoteReader remotes;
     private boolean hasSingleSecret;
+    private @Nullable Duration dialTimeout;
 
     LeafNodesReader(Problems problems, PermissionsReader permissions, TlsReader tls) {
         this.problems = problems;
@@ -39,6 +41,11 @@ final class LeafNodesReader {
             throw block.error("Expected map to define a leafnode, got " + block.typeName());
         }
         LeafNodeOptions.Builder options = LeafNodeOptions.builder();
+        fields.forEach((key, value) -> problems.guard(() -> {
+            if (key.equalsIgnoreCase("dial_timeout")) {
+                dialTimeout = ConfigScalars.positiveDuration(key, value, problems);
+            }
+        }));
         fields.forEach((key, value) -> problems.guard(() -> field(options, key, value)));
         try {
             return hasSingleSecret ? withoutMapping(options.build()) : options.build();
@@ -63,7 +70,7 @@ final class LeafNodesReader {
             case "port" -> options.port(ConfigScalars.port(value, value.integer()));
             case "host", "net" -> options.host(value.string());
             case "authorization" -> authorization(options, value);
-            case "remotes" -> options.remotes(remotes.readAll(value));
+            case "remotes" -> options.remotes(remotes.readAll(value, dialTimeout));
             case "reconnect", "reconnect_delay", "reconnect_interval" ->
                 options.reconnect(ConfigScalars.duration("reconnect", value, problems));
             case "tls" -> options.tls(tls.read(value));
@@ -71,7 +78,10 @@ final class LeafNodesReader {
             case "no_advertise" -> options.noAdvertise(value.bool());
             case "min_version", "minimum_version" -> options.minVersion(version(value));
             case "isolate_leafnode_interest", "isolate" -> options.isolates(value.bool());
-            case "compression", "write_deadline", "write_timeout", "dial_timeout" -> {} // as for all other servers
+            case "write_deadline" -> options.writeDeadline(ConfigScalars.positiveDuration(key, value, problems));
+            case "write_timeout" -> LinkKeys.writeTimeout(key, value, problems);
+            case "compression" -> LinkKeys.compression(key, value, problems);
+            case "dial_timeout" -> {} // read before
             default -> problems.unknownField(key, value);
         }
     }

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.config;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param isolates whether the other server is not told of this server's other leaf nodes
  * @param requestsIsolation whether this server asks not to hear of the other one's other leaf nodes
  * @param ignoresDiscovered whether only the URLs above are tried, and none that the other server tells of
+ * @param dialTimeout how long one attempt to connect may take; null for one second
+ * @param firstInfoTimeout how long the other server may take for its first line, before the time to sign in begins; null for no extra time
  */
 public record LeafRemoteOptions(
         List<ServerUrl> urls,
@@ -32,7 +35,9 @@ public record LeafRemoteOptions(
         boolean shuffles,
         boolean isolates,
         boolean requestsIsolation,
-        boolean ignoresDiscovered) {
+        boolean ignoresDiscovered,
+        @Nullable Duration dialTimeout,
+        @Nullable Duration firstInfoTimeout) {
 
     /** Copies the lists. */
     public LeafRemoteOptions {
@@ -42,6 +47,37 @@ public record LeafRemoteOptions(
         if (urls.isEmpty()) {
             throw new IllegalArgumentException("a leaf node remote needs a url: use nats-leaf://host:port");
         }
+    }
+
+    /** The components of version 0.2.0; the others have their defaults. */
+    public LeafRemoteOptions(
+            List<ServerUrl> urls,
+            @Nullable String account,
+            @Nullable Path credentials,
+            @Nullable String seed,
+            @Nullable TlsOptions tls,
+            boolean hub,
+            List<String> denyImports,
+            List<String> denyExports,
+            boolean shuffles,
+            boolean isolates,
+            boolean requestsIsolation,
+            boolean ignoresDiscovered) {
+        this(
+                urls,
+                account,
+                credentials,
+                seed,
+                tls,
+                hub,
+                denyImports,
+                denyExports,
+                shuffles,
+                isolates,
+                requestsIsolation,
+                ignoresDiscovered,
+                null,
+                null);
     }
 
     /** Connects to {@code urls} with the default account. */
@@ -74,6 +110,8 @@ public record LeafRemoteOptions(
         private boolean isolates;
         private boolean requestsIsolation;
         private boolean ignoresDiscovered;
+        private @Nullable Duration dialTimeout;
+        private @Nullable Duration firstInfoTimeout;
 
         private Builder(List<ServerUrl> urls) {
             this.urls = urls;
@@ -134,6 +172,16 @@ public record LeafRemoteOptions(
             return this;
         }
 
+        public Builder dialTimeout(@Nullable Duration dialTimeout) {
+            this.dialTimeout = dialTimeout;
+            return this;
+        }
+
+        public Builder firstInfoTimeout(@Nullable Duration firstInfoTimeout) {
+            this.firstInfoTimeout = firstInfoTimeout;
+            return this;
+        }
+
         /** The record; throws {@link IllegalArgumentException} if there is no URL. */
         public LeafRemoteOptions build() {
             return new LeafRemoteOptions(
@@ -148,7 +196,9 @@ public record LeafRemoteOptions(
                     shuffles,
                     isolates,
                     requestsIsolation,
-                    ignoresDiscovered);
+                    ignoresDiscovered,
+                    dialTimeout,
+                    firstInfoTimeout);
         }
     }
 }

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.config.conf.GoFormat;
 import dev.natsbroker.broker.config.value.ConfigScalars;
 import dev.natsbroker.broker.config.value.Problems;
 import dev.natsbroker.broker.config.value.UnsupportedParts;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -27,8 +28,12 @@ final class LeafRemoteReader {
         this.tls = tls;
     }
 
-    /** The remotes that are in use; a disabled one is checked and left out. */
-    List<LeafRemoteOptions> readAll(ConfigValue list) {
+    /**
+     * The remotes that are in use; a disabled one is checked and left out.
+     *
+     * @param dialTimeout of those that name none
+     */
+    List<LeafRemoteOptions> readAll(ConfigValue list, @Nullable Duration dialTimeout) {
         List<ConfigValue> entries = list.arrayOrNull();
         if (entries == null) {
             throw list.error("Expected remotes field to be an array, got " + list.typeName());
@@ -41,7 +46,9 @@ final class LeafRemoteReader {
                 if (draft.options == null) {
                     return;
                 }
-                LeafRemoteOptions remote = draft.options.build();
+                LeafRemoteOptions remote = draft.options
+                        .dialTimeout(draft.dialTimeout == null ? dialTimeout : draft.dialTimeout)
+                        .build();
                 if (!known.add(Arrays.asList(remote.urls(), remote.account(), remote.credentials(), remote.seed()))) {
                     throw entry.error("duplicate remote urls=" + remote.urls() + ", account="
                             + GoFormat.quote(
@@ -107,14 +114,12 @@ final class LeafRemoteReader {
             case "request_isolation" -> options.requestsIsolation(value.bool());
             case "ignore_discovered_servers" -> options.ignoresDiscovered(value.bool());
             case "disabled" -> draft.isDisabled = value.bool();
-            case "compression",
-                    "ws_compress",
-                    "ws_compression",
-                    "ws_no_masking",
-                    "first_info_timeout",
-                    "dial_timeout",
-                    "jetstream_cluster_migrate",
-                    "js_cluster_migrate" -> {} // nothing to choose here
+            case "dial_timeout" -> draft.dialTimeout = ConfigScalars.positiveDuration(key, value, problems);
+            case "first_info_timeout" -> options.firstInfoTimeout(ConfigScalars.positiveDuration(key, value, problems));
+            case "compression", "ws_compress", "ws_compression" -> LinkKeys.compression(key, value, problems);
+            case "ws_no_masking" -> problems.withoutEffect(key, value, "frames to the hub are always masked");
+            case "jetstream_cluster_migrate", "js_cluster_migrate" ->
+                problems.withoutEffect(key, value, "streams keep their leader when its connection to the hub is lost");
             case "proxy" -> UnsupportedParts.requireOff(key, value, "leaf nodes do not connect through proxies");
             default -> problems.unknownField(key, value);
         }
@@ -136,5 +141,6 @@ final class LeafRemoteReader {
     private static final class Draft {
         private LeafRemoteOptions.@Nullable Builder options;
         private boolean isDisabled;
+        private @Nullable Duration dialTimeout;
     }
 }

@@ -2,13 +2,14 @@ package dev.natsbroker.broker.config;
 
 import dev.natsbroker.broker.config.value.ConfigScalars;
 import dev.natsbroker.broker.config.value.Keys;
+import dev.natsbroker.broker.config.value.Problems;
 
 /** The top-level keys for logging. */
 final class LogKeys {
 
     private LogKeys() {}
 
-    static void addTo(Keys keys, BrokerOptionsBuilder options) {
+    static void addTo(Keys keys, BrokerOptionsBuilder options, Problems problems) {
         keys.bool(on -> options.log(log -> log.debug(on)), "debug")
                 .bool(on -> options.log(log -> log.trace(on)), "trace")
                 // Both also switch the trace on; switched off they leave it as it is.
@@ -30,6 +31,14 @@ final class LogKeys {
                 .text(
                         address -> options.log(log -> log.remoteSyslog(address.isEmpty() ? null : address)),
                         "remote_syslog")
-                .number(max -> options.log(log -> log.maxTracedMessageBytes(max)), "max_traced_msg_len");
+                .number(max -> options.log(log -> log.maxTracedMessageBytes(max)), "max_traced_msg_len")
+                .add(
+                        (key, value) -> {
+                            value.integer();
+                            problems.withoutEffect(
+                                    key, value, "how often failed attempts to connect are logged cannot be set");
+                        },
+                        "connect_error_reports",
+                        "reconnect_error_reports");
     }
 }

@@ -205,6 +205,7 @@ final class OperatorReader {
                             given, "unknown field " + GoFormat.quote(field.getKey()) + " of the resolver is ignored");
             }
         }
+        noteMisfits(type, block);
         if (MEMORY.contains(type)) {
             return null;
         }
@@ -224,6 +225,19 @@ final class OperatorReader {
                 allowDelete,
                 hardDelete,
                 ConfigScalars.orDefault(interval, ResolverOptions.DEFAULT_INTERVAL));
+    }
+
+    private void noteMisfits(String type, Map<String, ConfigValue> block) {
+        Set<String> misfits = switch (type) {
+            case "FULL" -> Set.of("ttl");
+            case "CACHE" -> Set.of("dir", "allow_delete", "hard_delete", "interval");
+            default -> Set.of("dir", "allow_delete", "hard_delete", "interval", "limit", "ttl", "timeout");
+        };
+        block.forEach((key, value) -> {
+            if (misfits.contains(key.toLowerCase(Locale.ROOT))) {
+                problems.withoutEffect(key, value, "a resolver of type " + type + " does not use it");
+            }
+        });
     }
 
     private Duration durationOrZero(String key, ConfigValue value) {

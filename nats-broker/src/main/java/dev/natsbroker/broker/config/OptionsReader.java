@@ -26,7 +26,7 @@ final class OptionsReader {
         this.options = base.toBuilder();
         ServerKeys.addTo(keys, options);
         LimitKeys.addTo(keys, options, problems);
-        LogKeys.addTo(keys, options);
+        LogKeys.addTo(keys, options, problems);
         JetStreamReader.addTo(keys, options, problems);
         UnsupportedParts.addTo(keys);
         operator = new OperatorReader(files, problems);

@@ -154,10 +154,7 @@ final class ServerKeys {
                         "pidfile")
                 .add(
                         (key, value) -> options.process(files -> files.portsFileDir(ConfigScalars.path(value))),
-                        "ports_file_dir")
-                // These only matter for connections between servers.
-                .number(reports -> {}, "connect_error_reports")
-                .number(reports -> {}, "reconnect_error_reports");
+                        "ports_file_dir");
     }
 
     private static @Nullable String emptyToNull(String text) {

@@ -82,7 +82,8 @@ final class SharingReader {
         fields("Export", element).forEach((key, value) -> exportField(draft, key, value));
         SharedKind kind = draft.kind;
         if (kind == null) {
-            return null; // nothing is exported, as for nats-server
+            problems.note(element, "an export without \"stream\" or \"service\" has no effect");
+            return null;
         }
         if (kind == SharedKind.STREAM) {
             forServicesOnly("response", draft.responseValue);
@@ -194,7 +195,11 @@ final class SharingReader {
         fields("Import", element).forEach((key, value) -> importField(draft, key, value));
         SharedKind kind = draft.kind;
         if (kind == null) {
+            problems.note(element, "an import without \"stream\" or \"service\" has no effect");
             return null;
+        }
+        if (kind == SharedKind.SERVICE && draft.prefix != null) {
+            problems.note(element, "\"prefix\" has no effect: a service gets another subject by \"to\"");
         }
         if (kind == SharedKind.STREAM && draft.toValue != null && draft.prefix != null) {
             throw draft.toValue.error("Stream import can not have a 'prefix' and a 'to' property");

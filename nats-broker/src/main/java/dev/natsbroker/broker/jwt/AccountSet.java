@@ -101,7 +101,7 @@ final class AccountSet {
         return problem == null;
     }
 
-    private static @Nullable String problemOf(MappingOptions mapping) {
+    static @Nullable String problemOf(MappingOptions mapping) {
         try {
             MappingTable.Builder table = MappingTable.builder(new Random());
             mapping.destinations()

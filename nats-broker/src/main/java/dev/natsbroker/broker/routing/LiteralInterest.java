@@ -3,8 +3,8 @@ package dev.natsbroker.broker.routing;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.MessageSink;
-import dev.natsbroker.broker.subject.Matches;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.subject.Matches;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

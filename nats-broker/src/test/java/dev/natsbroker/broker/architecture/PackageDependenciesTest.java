@@ -26,7 +26,7 @@ class PackageDependenciesTest {
                             .filter(outer -> outer.isAnnotatedWith(Deprecated.class))
                             .isPresent());
 
-    private static final JavaClasses ENGINE = new ClassFileImporter()
+    static final JavaClasses ENGINE = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages(PackageTable.BASE)
             .that(BRIDGE.negate());

@@ -274,7 +274,9 @@ class JetStreamAckTest extends JetStreamConformance {
         js.consumer("GIVEN_UP", "c", "'max_deliver':1,'ack_wait':100000000");
         js.publish("GIVEN_UP.a", "1");
         js.fetch("GIVEN_UP", "c");
-        until("the end of the ack wait", () -> js.info("GIVEN_UP", "c").path("num_ack_pending").asInt() == 0);
+        until(
+                "the end of the ack wait",
+                () -> js.info("GIVEN_UP", "c").path("num_ack_pending").asInt() == 0);
 
         assertThat(js.info("GIVEN_UP", "c").at("/ack_floor/stream_seq").asInt()).isZero();
 

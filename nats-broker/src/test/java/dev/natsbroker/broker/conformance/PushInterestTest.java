@@ -16,7 +16,8 @@ class PushInterestTest extends JetStreamConformance {
         "D, toD.x, workers, toD.x workers",
         "E, toE.x others, workers, toE.x workers"
     })
-    void shouldWaitForASubscriberOfItsOwnSubjectAndGroup(String stream, String bystander, String group, String receiver) {
+    void shouldWaitForASubscriberOfItsOwnSubjectAndGroup(
+            String stream, String bystander, String group, String receiver) {
         js.stream(stream, "");
         js.publish(stream + ".a", "1");
         int other = js.listen(bystander);

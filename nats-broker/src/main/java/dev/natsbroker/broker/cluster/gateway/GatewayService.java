@@ -79,7 +79,10 @@ public final class GatewayService implements AutoCloseable {
         return new PeerLimits(
                 new LinkLimits(
                         options.limits().maxPendingBytes(),
-                        options.timing().writeDeadline().toNanos(),
+                        Objects.requireNonNullElse(
+                                        options.gateway().writeDeadline(),
+                                        options.timing().writeDeadline())
+                                .toNanos(),
                         true,
                         true),
                 (ping.compareTo(PING_INTERVAL_MAX) > 0 ? PING_INTERVAL_MAX : ping).toNanos(),

@@ -244,7 +244,7 @@ public final class LeafNodes {
         return new PeerConnection(
                 host,
                 "Leafnode",
-                settings.limits(),
+                remote == null ? settings.limits() : remote.limits(settings.limits()),
                 loop,
                 address,
                 made -> remote == null

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.auth.CredentialsFile;
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.cluster.Dialer;
 import dev.natsbroker.broker.cluster.PeerConnection;
+import dev.natsbroker.broker.cluster.PeerLimits;
 import dev.natsbroker.broker.cluster.PeerSocket;
 import dev.natsbroker.broker.config.HandshakeFirst;
 import dev.natsbroker.broker.config.LeafRemoteOptions;
@@ -14,8 +15,10 @@ import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.transport.TlsDialer;
 import io.netty.util.NetUtil;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +85,14 @@ final class LeafRemote implements Dialer.Target {
     /** The address that was connected to last. */
     ServerUrl url() {
         return current;
+    }
+
+    /** The limits of all leaf node connections, with the time that this hub has for its first line. */
+    PeerLimits limits(PeerLimits all) {
+        Duration first = options.firstInfoTimeout();
+        return first == null
+                ? all
+                : new PeerLimits(all.link(), all.pingNanos(), all.pingMax(), all.handshakeNanos() + first.toNanos());
     }
 
     /** What this server signs with; null if it does not. */
@@ -192,6 +203,11 @@ final class LeafRemote implements Dialer.Target {
     @Override
     public int port() {
         return current.port();
+    }
+
+    @Override
+    public Duration dialTimeout() {
+        return Objects.requireNonNullElse(options.dialTimeout(), Dialer.Target.super.dialTimeout());
     }
 
     @Override

@@ -127,7 +127,10 @@ public final class LeafService implements AutoCloseable {
         return new PeerLimits(
                 new LinkLimits(
                         options.limits().maxPendingBytes(),
-                        options.timing().writeDeadline().toNanos(),
+                        Objects.requireNonNullElse(
+                                        options.leafNodes().writeDeadline(),
+                                        options.timing().writeDeadline())
+                                .toNanos(),
                         true,
                         true),
                 options.timing().pingInterval().toNanos(),

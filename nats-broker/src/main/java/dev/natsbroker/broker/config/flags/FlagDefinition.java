@@ -71,6 +71,11 @@ public enum FlagDefinition {
         this.names = names;
     }
 
+    /** The first of its names, without a dash. */
+    public String firstName() {
+        return names[0];
+    }
+
     public Kind kind() {
         return kind;
     }

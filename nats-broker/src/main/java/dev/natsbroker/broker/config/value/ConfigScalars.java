@@ -154,4 +154,10 @@ public final class ConfigScalars {
             throw value.error(prefix + e.getMessage());
         }
     }
+
+    /** A duration; null if it is not positive, which stands for the default. */
+    public static @Nullable Duration positiveDuration(String key, ConfigValue value, Problems problems) {
+        Duration given = duration(key, value, problems);
+        return given.isZero() || given.isNegative() ? null : given;
+    }
 }

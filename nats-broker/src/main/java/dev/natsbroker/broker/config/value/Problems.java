@@ -56,6 +56,16 @@ public final class Problems {
         notes.add(value.position() + ": " + text);
     }
 
+    /**
+     * Says that a key of nats-server does nothing here, unless its value asks for nothing. Unlike a warning that does not fail a test of the file,
+     * which may serve both servers.
+     */
+    public void withoutEffect(String key, ConfigValue value, String reason) {
+        if (!UnsupportedParts.isOff(value) && !"off".equalsIgnoreCase(value.stringOrNull())) {
+            note(value, GoFormat.quote(key) + " has no effect: " + reason);
+        }
+    }
+
     public List<String> notes() {
         return List.copyOf(notes);
     }

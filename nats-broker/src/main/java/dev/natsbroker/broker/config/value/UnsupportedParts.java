@@ -30,15 +30,18 @@ public final class UnsupportedParts {
 
     /** Fails unless the value switches the part off: false, 0, or nothing in it. */
     public static void requireOff(String key, ConfigValue value, String reason) {
+        if (!isOff(value)) {
+            throw unsupported(key, value, reason);
+        }
+    }
+
+    static boolean isOff(ConfigValue value) {
         Object data = value.data();
-        boolean off = data.equals(false)
+        return data.equals(false)
                 || data.equals(0L)
                 || data.equals("")
                 || data instanceof Map<?, ?> map && map.isEmpty()
                 || data instanceof List<?> list && list.isEmpty();
-        if (!off) {
-            throw unsupported(key, value, reason);
-        }
     }
 
     private static ConfigException unsupported(String key, ConfigValue value, String reason) {

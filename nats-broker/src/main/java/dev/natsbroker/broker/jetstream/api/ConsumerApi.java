@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
+import dev.natsbroker.broker.jetstream.rules.PriorityRules;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.GoJsonException;
 import dev.natsbroker.broker.json.GoTime;
@@ -182,6 +183,7 @@ final class ConsumerApi {
         if (wanted.group.isEmpty()) {
             throw new GoJsonException("consumer group not specified");
         }
+        PriorityRules.requireGroupName(wanted.group);
         String name = request.token(CONSUMER);
         return stream(request)
                 .ask(consumers -> {

@@ -112,10 +112,9 @@ final class ConsumerCreateApi {
                         : CompletableFuture.completedFuture(ready.sort()))
                 .thenCompose(ready -> stream.ask(consumers -> ready.during(() -> {
                     checkIdentity(request, consumers, config);
-                    return consumers
-                            .create(config, wanted.action(), wanted.pedantic())
-                            .thenCompose(
-                                    consumer -> consumers.whenDurable(consumer.position(), made(consumers, consumer)));
+                    // Shown at once: clients take num_pending of this answer for what they are going to get.
+                    ConsumerEntry consumer = consumers.create(config, wanted.action(), wanted.pedantic());
+                    return consumers.whenDurable(consumer.position(), made(consumers, consumer));
                 })))
                 .thenCompose(CompletableFuture::toCompletableFuture)
                 .thenApplyAsync(ConsumerCreateApi::response, context.lane());

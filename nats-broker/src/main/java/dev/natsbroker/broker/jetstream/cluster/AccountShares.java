@@ -66,11 +66,7 @@ final class AccountShares {
         long bytes = consumers.stream().store().bytes();
         boolean memory = entry.config().storage() == StorageType.MEMORY;
         return new Usage(
-                entry.account().name(),
-                entry.config().numReplicas(),
-                memory ? bytes : 0,
-                memory ? 0 : bytes,
-                0);
+                entry.account().name(), entry.config().numReplicas(), memory ? bytes : 0, memory ? 0 : bytes, 0);
     }
 
     /** A consumer belongs to the tier of its own replicas, which may be fewer than those of its stream. */

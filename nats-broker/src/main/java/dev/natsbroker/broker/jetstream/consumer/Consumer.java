@@ -99,6 +99,9 @@ public final class Consumer implements StreamListener {
     public void create() {
         start();
         advisories.created();
+        if (pause.isActive()) {
+            advisories.paused(context.config().pauseUntil());
+        }
     }
 
     /** Goes on as a consumer that was kept. */

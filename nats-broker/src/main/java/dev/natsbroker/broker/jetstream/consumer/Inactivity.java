@@ -60,7 +60,9 @@ final class Inactivity {
     }
 
     private long pushWait() {
-        return push.isOpen() ? thresholdNanos : Math.max(leftSince(push.lostNanos()), leftSince(requests.lastActiveNanos()));
+        return push.isOpen()
+                ? thresholdNanos
+                : Math.max(leftSince(push.lostNanos()), leftSince(requests.lastActiveNanos()));
     }
 
     private long pullWait() {

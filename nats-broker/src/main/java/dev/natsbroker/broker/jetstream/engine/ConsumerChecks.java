@@ -29,7 +29,8 @@ final class ConsumerChecks {
     static JetStreamAccountOptions limitsOf(ConsumerConfig config, StreamConfig stream, JetStreamAccount account) {
         int replicas = isLimited(config) ? config.replicasIn(stream) : stream.numReplicas();
         JetStreamAccountOptions limits = account.resources().limits();
-        JetStreamAccountOptions tier = limits.tiers().isEmpty() ? limits : limits.tiers().get("R" + replicas);
+        JetStreamAccountOptions tier =
+                limits.tiers().isEmpty() ? limits : limits.tiers().get("R" + replicas);
         if (tier == null) {
             throw JetStreamError.NO_LIMITS.toException();
         }
@@ -40,10 +41,13 @@ final class ConsumerChecks {
     static void requirePlace(
             ConsumerConfig config, Collection<ConsumerConfig> others, StreamConfig stream, JetStreamAccount account) {
         requirePlaceInTier(config, others, stream, account);
-        long max = stream.maxConsumers() > 0 || limitsOf(config, stream, account).maxConsumers() > 0
-                ? stream.maxConsumers()
-                : account.context().options().limits().defaultMaxConsumers();
-        if (isLimited(config) && max > 0 && others.stream().filter(ConsumerChecks::isLimited).count() >= max) {
+        long max =
+                stream.maxConsumers() > 0 || limitsOf(config, stream, account).maxConsumers() > 0
+                        ? stream.maxConsumers()
+                        : account.context().options().limits().defaultMaxConsumers();
+        if (isLimited(config)
+                && max > 0
+                && others.stream().filter(ConsumerChecks::isLimited).count() >= max) {
             throw JetStreamError.MAXIMUM_CONSUMERS_LIMIT.toException();
         }
     }
@@ -57,7 +61,8 @@ final class ConsumerChecks {
         }
         boolean hasTiers = !account.resources().limits().tiers().isEmpty();
         long inTier = others.stream()
-                .filter(other -> isLimited(other) && (!hasTiers || other.replicasIn(stream) == config.replicasIn(stream)))
+                .filter(other ->
+                        isLimited(other) && (!hasTiers || other.replicasIn(stream) == config.replicasIn(stream)))
                 .count();
         if (inTier >= max) {
             throw JetStreamError.MAXIMUM_CONSUMERS_LIMIT.toException();

@@ -156,16 +156,15 @@ public final class StreamConsumers {
         return Math.max(changed, stream.store().position());
     }
 
-    /** Makes or changes a consumer, as the action allows; completed when that is durable. */
-    public CompletableFuture<ConsumerEntry> create(ConsumerConfig wanted, ConsumerAction action, boolean pedantic) {
+    /** Makes or changes a consumer, as the action allows. It has delivered nothing since, and is durable at its position. */
+    public ConsumerEntry create(ConsumerConfig wanted, ConsumerAction action, boolean pedantic) {
         ConsumerConfig requested = wanted;
         if (SourcingConsumers.isOne(wanted)) {
             requested = SourcingConsumers.of(wanted, stream.config().retention(), nuid);
             requested = SourcingConsumers.keepStart(requested, consumers.get(nameOf(requested)));
         }
         ServerLimits limits = StreamRules.limitsOf(
-                entry.account(),
-                ConsumerChecks.limitsOf(requested, stream.config(), entry.account()));
+                entry.account(), ConsumerChecks.limitsOf(requested, stream.config(), entry.account()));
         ConsumerConfig config = ConsumerConfigRules.forCreate(
                 requested, stream.config(), pedantic, limits, stream.coveredFilterOf(requested));
         String name = nameOf(config);
@@ -201,7 +200,7 @@ public final class StreamConsumers {
         return config.durableName().isEmpty() ? config.name() : config.durableName();
     }
 
-    private CompletableFuture<ConsumerEntry> add(String wantedName, ConsumerConfig config) {
+    private ConsumerEntry add(String wantedName, ConsumerConfig config) {
         List<ConsumerConfig> others = configsBut(null);
         ConsumerChecks.requirePlace(config, others, stream.config(), entry.account());
         WorkQueueRules.checkNew(config, stream.config(), others);
@@ -215,7 +214,7 @@ public final class StreamConsumers {
         consumers.put(name, consumer);
         snapshot = List.copyOf(consumers.values());
         changed = Math.max(changed, consumer.position());
-        return whenDurable(consumer.position(), consumer);
+        return consumer;
     }
 
     private String freeName() {
@@ -233,7 +232,7 @@ public final class StreamConsumers {
                 .toList();
     }
 
-    private CompletableFuture<ConsumerEntry> update(ConsumerEntry consumer, ConsumerConfig requested) {
+    private ConsumerEntry update(ConsumerEntry consumer, ConsumerConfig requested) {
         ConsumerConfig config = ConsumerUpdateRules.forUpdate(consumer.config(), requested, this::hasInterest);
         if (!config.equals(consumer.config())) {
             WorkQueueRules.checkUpdate(config, stream.config(), configsBut(consumer));
@@ -242,7 +241,7 @@ public final class StreamConsumers {
         if (SourcingConsumers.startsAgain(config)) {
             consumer.reset(0);
         }
-        return whenDurable(consumer.position(), consumer);
+        return consumer;
     }
 
     private boolean hasInterest(String subject) {

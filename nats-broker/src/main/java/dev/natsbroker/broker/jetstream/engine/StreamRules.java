@@ -28,7 +28,7 @@ public final class StreamRules {
                 own.diskMaxStreamBytes(),
                 own.memoryMaxStreamBytes(),
                 own.maxAckPending(),
- own.maxConsumers(),
+                own.maxConsumers(),
                 account.context().isClustered());
     }
 

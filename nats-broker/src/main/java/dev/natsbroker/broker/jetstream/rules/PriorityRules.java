@@ -8,7 +8,7 @@ import dev.natsbroker.broker.jetstream.model.PriorityPolicy;
 import java.util.regex.Pattern;
 
 /** How priority policy, groups and timeout of a consumer go together. */
-final class PriorityRules {
+public final class PriorityRules {
     private static final Pattern GROUP_NAME = Pattern.compile("[a-zA-Z0-9/_=-]{1,16}");
 
     private PriorityRules() {}
@@ -23,7 +23,12 @@ final class PriorityRules {
         refuseIf(config.priorityGroups().isEmpty(), JetStreamError.CONSUMER_PRIORITY_POLICY_WITHOUT_GROUP);
         for (String group : config.priorityGroups()) {
             refuseIf(group.isEmpty(), JetStreamError.CONSUMER_EMPTY_GROUP_NAME);
-            refuseIf(!GROUP_NAME.matcher(group).matches(), JetStreamError.CONSUMER_INVALID_GROUP_NAME);
+            requireGroupName(group);
         }
+    }
+
+    /** Fails unless a priority group may have this name. */
+    public static void requireGroupName(String group) {
+        refuseIf(!GROUP_NAME.matcher(group).matches(), JetStreamError.CONSUMER_INVALID_GROUP_NAME);
     }
 }

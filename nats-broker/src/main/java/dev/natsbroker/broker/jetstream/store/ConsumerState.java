@@ -132,7 +132,7 @@ public final class ConsumerState implements DurableState {
         pending.progress(entry, time);
     }
 
-    /** A pending message was delivered as often as allowed. That acknowledges nothing: the floor stays until a later message is acknowledged. */
+    /** A pending message was delivered as often as allowed. That acknowledges nothing: the floor stays until all later messages are acknowledged. */
     public void exhaust(int entry) {
         effects.record(EXHAUSTED, pending.sequence(entry));
         pending.exhaust(entry);
@@ -275,8 +275,12 @@ public final class ConsumerState implements DurableState {
 
     private void applyAcked(int entry) {
         boolean wasFirst = entry == pending.first();
+        boolean followsExhausted = pending.exhaustedCount() > 0 && pending.consumerSequence(entry) > floorConsumer + 1;
         pending.remove(entry);
-        if (wasFirst || pending.pendingCount() + pending.exhaustedCount() == 0) {
+        // As with nats-server, the floor passes what was given up only when nothing is pending any more.
+        boolean moves =
+                pending.pendingCount() == 0 ? wasFirst || pending.exhaustedCount() == 0 : wasFirst && !followsExhausted;
+        if (moves) {
             moveFloor();
         }
     }

@@ -88,7 +88,8 @@ class OperatorClusterTest {
         cluster.await(
                 "the consumer in its tier",
                 () -> tenant.ok("INFO", "").at("/tiers/R2/consumers").asInt() == 1);
-        assertThat(codeOf(tenant.api("CONSUMER.CREATE.s.second", "{'stream_name':'s','config':{'durable_name':'second'}}")))
+        assertThat(codeOf(tenant.api(
+                        "CONSUMER.CREATE.s.second", "{'stream_name':'s','config':{'durable_name':'second'}}")))
                 .isEqualTo(10026);
         assertThat(codeOf(tenant.api("CONSUMER.CREATE.s", "{'stream_name':'s','config':{}}")))
                 .as("an ephemeral consumer, whose tier is R1")

@@ -24,7 +24,8 @@ class ClusteredConsumersTest {
         cluster.found();
         for (String name : List.of("s", "t")) {
             cluster.client.insist("STREAM.CREATE." + name, "{'name':'" + name + "','num_replicas':3}", any -> true);
-            cluster.client.insist("STREAM.INFO." + name, "", info -> info.path("cluster").has("leader"));
+            cluster.client.insist(
+                    "STREAM.INFO." + name, "", info -> info.path("cluster").has("leader"));
         }
     }
 
@@ -34,7 +35,8 @@ class ClusteredConsumersTest {
 
     /** The error code, 0 for none. */
     private int create(String stream, String name, String fields) {
-        String request = "{'stream_name':'" + stream + "','action':'create','config':{'name':'" + name + "'" + fields + "}}";
+        String request =
+                "{'stream_name':'" + stream + "','action':'create','config':{'name':'" + name + "'" + fields + "}}";
         return cluster.client
                 .gather("$JS.API.CONSUMER.CREATE." + stream + "." + name, request, any -> true)
                 .get(0)
@@ -76,7 +78,9 @@ class ClusteredConsumersTest {
         assertThat(create("s", "e", ",'inactive_threshold':3600000000000")).isZero();
         assertThat(createDurable("s", "f", 1)).isEqualTo(10026);
 
-        JsonNode tiers = cluster.client.insist("INFO", "", info -> info.path("consumers").asInt() == 3).path("tiers");
+        JsonNode tiers = cluster.client
+                .insist("INFO", "", info -> info.path("consumers").asInt() == 3)
+                .path("tiers");
         assertThat(tiers.at("/R1/consumers").asInt()).isEqualTo(2);
         assertThat(tiers.at("/R3/consumers").asInt()).isOne();
     }

@@ -157,10 +157,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
             ApiContext context =
                     new ApiContext(control, intake, this, new Nuid(world.random)::next, this, options, name, "2.15.1");
             new JetStreamApi(context, publishers::of, node)
-                    .serve(
-                            account,
-                            engine.enable(account, world.accountLimits)
-                                    .join());
+                    .serve(account, engine.enable(account, world.accountLimits).join());
             control.atBatchEnd(publishers::flush);
             node.start();
         });

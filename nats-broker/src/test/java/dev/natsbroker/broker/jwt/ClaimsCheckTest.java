@@ -1,0 +1,30 @@
+package dev.natsbroker.broker.jwt;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.natsbroker.broker.auth.NKey;
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.conformance.Tokens;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ClaimsCheckTest {
+
+    private static final NKey OPERATOR = Tokens.key(NKey.Type.OPERATOR);
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'mappings':{'a':[{'subject':'b','weight':60},{'subject':'c','weight':60}]}",
+                "'mappings':{'a':[{'subject':'b.$1'}]}",
+                "'exports':[{'type':'service','subject':'a.b','account_token_position':2}]"
+            })
+    void shouldRefuseAnUpdateOfWhichAPartWouldBeLeftOut(String claims) {
+        ClaimsCheck check = new ClaimsCheck(List.of(OPERATOR.publicKey()), BrokerOptions.defaults());
+        String update =
+                Tokens.account(OPERATOR, Tokens.key(NKey.Type.ACCOUNT), "", "'limits':{'exports':-1}," + claims);
+
+        assertThatThrownBy(() -> check.requireUpdate(null, update)).isInstanceOf(IllegalArgumentException.class);
+    }
+}
