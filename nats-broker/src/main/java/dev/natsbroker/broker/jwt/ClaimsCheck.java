@@ -3,11 +3,8 @@ package dev.natsbroker.broker.jwt;
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.config.AccountOptions;
 import dev.natsbroker.broker.config.BrokerOptions;
-import dev.natsbroker.broker.config.SharingCheck;
+import dev.natsbroker.broker.config.MappingOptions;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +23,7 @@ public record ClaimsCheck(List<String> trusted, BrokerOptions options) {
     public void requireUpdate(@Nullable String account, String text) {
         Token token = Token.readAccount(account, text);
         AccountRules.requireKept(token, new VerifiedTokens());
-        requireUsableParts(AccountReader.read(token));
+        requireUsableMappings(AccountReader.read(token));
         if (options.accounts().containsKey(token.subject()) && !trusted.contains(token.issuer())) {
             throw new IllegalArgumentException("the server does not trust the issuer " + token.issuer()
                     + ": sign the account with a signing key of the operator in the server's configuration");
@@ -34,16 +31,13 @@ public record ClaimsCheck(List<String> trusted, BrokerOptions options) {
     }
 
     /** Who sends an update should learn what would be left out of it, and the account keeps what it had. */
-    private static void requireUsableParts(AccountOptions account) {
-        SharingCheck sharing = new SharingCheck(Map.of());
-        Stream.concat(
-                        account.mappings().stream().map(AccountSet::problemOf),
-                        account.exports().stream().map(sharing::problemOf))
-                .filter(Objects::nonNull)
-                .findFirst()
-                .ifPresent(problem -> {
-                    throw new IllegalArgumentException(problem);
-                });
+    private static void requireUsableMappings(AccountOptions account) {
+        for (MappingOptions mapping : account.mappings()) {
+            String problem = AccountSet.problemOf(mapping);
+            if (problem != null) {
+                throw new IllegalArgumentException(problem);
+            }
+        }
     }
 
     /**

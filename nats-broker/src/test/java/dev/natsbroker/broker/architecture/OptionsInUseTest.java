@@ -58,7 +58,7 @@ class OptionsInUseTest {
             "ExportOptions.accountTokenPosition",
             "ExportOptions.accounts",
             "ServerUrl.path",
-            "W");
+            "WebSocketOptions.noTls");
 
     @Test
     void shouldReadEachComponentOfTheOptionsOutsideTheirPackage() {

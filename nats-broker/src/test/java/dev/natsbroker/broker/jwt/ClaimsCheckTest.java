@@ -17,13 +17,11 @@ class ClaimsCheckTest {
     @ValueSource(
             strings = {
                 "'mappings':{'a':[{'subject':'b','weight':60},{'subject':'c','weight':60}]}",
-                "'mappings':{'a':[{'subject':'b.$1'}]}",
-                "'exports':[{'type':'service','subject':'a.b','account_token_position':2}]"
+                "'mappings':{'a':[{'subject':'b.$1'}]}"
             })
-    void shouldRefuseAnUpdateOfWhichAPartWouldBeLeftOut(String claims) {
+    void shouldRefuseAnUpdateWithAMappingThatCannotBeUsed(String claims) {
         ClaimsCheck check = new ClaimsCheck(List.of(OPERATOR.publicKey()), BrokerOptions.defaults());
-        String update =
-                Tokens.account(OPERATOR, Tokens.key(NKey.Type.ACCOUNT), "", "'limits':{'exports':-1}," + claims);
+        String update = Tokens.account(OPERATOR, Tokens.key(NKey.Type.ACCOUNT), "", claims);
 
         assertThatThrownBy(() -> check.requireUpdate(null, update)).isInstanceOf(IllegalArgumentException.class);
     }

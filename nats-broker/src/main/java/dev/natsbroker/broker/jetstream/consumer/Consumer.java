@@ -4,14 +4,12 @@ import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.info.SequenceInfo;
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
-import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.core.StreamListener;
-import dev.natsbroker.broker.message.HeaderLines;
 import dev.natsbroker.broker.message.Message;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  * one effect, and answers acknowledgements that want an answer.
  */
 public final class Consumer implements StreamListener {
-    private static final byte[] API_LEVEL = Ascii.of("Nats-Required-Api-Level:");
-
     private final ConsumerContext context;
     private final Statuses statuses;
     private final ConsumerState state;
@@ -212,7 +208,7 @@ public final class Consumer implements StreamListener {
 
     private void receiveNext(Message message) {
         int headers = message.headersLength();
-        if (headers > 0 && message.hasReply() && !isApiLevelMet(message)) {
+        if (headers > 0 && message.hasReply() && !NextRequest.isApiLevelMet(message)) {
             statuses.send(message.buffer(), message.replyOffset(), message.replyLength(), "412 Required Api Level");
             return;
         }
@@ -223,11 +219,6 @@ public final class Consumer implements StreamListener {
                 message.buffer(),
                 message.replyOffset(),
                 message.replyLength());
-    }
-
-    private static boolean isApiLevelMet(Message message) {
-        String level = HeaderLines.value(message, API_LEVEL);
-        return level == null || ApiLevel.isMet(level);
     }
 
     private void requestNext(byte[] bytes, int offset, int length, byte[] buffer, int replyOffset, int replyLength) {

@@ -1,10 +1,13 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
+import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.json.GoJsonException;
 import dev.natsbroker.broker.json.GoJsonReader;
 import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.json.JsonType;
 import dev.natsbroker.broker.message.Digits;
+import dev.natsbroker.broker.message.HeaderLines;
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -14,6 +17,8 @@ import java.util.Arrays;
  * that clients write is read without detours; anything else by the common reader, which has the error texts.
  */
 final class NextRequest {
+    private static final byte[] API_LEVEL = Ascii.of("Nats-Required-Api-Level:");
+
     /** The fields are those of an embedded struct, so the reference's error texts do not name their type. */
     private static final JsonFields<NextRequest, NextRequest> FIELDS = JsonFields.<NextRequest, NextRequest>of("")
             .optional("expires", JsonType.DURATION, r -> r.expiresNanos, (r, value) -> r.expiresNanos = value)
@@ -256,5 +261,11 @@ final class NextRequest {
             }
             return at < end ? bytes[at] : -1;
         }
+    }
+
+    /** Whether this server has the API level that the headers of a pull ask for. */
+    static boolean isApiLevelMet(Message pull) {
+        String level = HeaderLines.value(pull, API_LEVEL);
+        return level == null || ApiLevel.isMet(level);
     }
 }

@@ -73,7 +73,7 @@ final class ConsumerActions {
     }
 
     private String push(boolean withFlowControl) {
-        return ",\"deliver_subject\":\"_P." + client.count() + "\""
+        return ",\"deliver_subject\":\"_P." + client.count() % EngineLife.DELIVER_SUBJECTS + "\""
                 + (withFlowControl ? ",\"flow_control\":true,\"idle_heartbeat\":5000000000" : "");
     }
 

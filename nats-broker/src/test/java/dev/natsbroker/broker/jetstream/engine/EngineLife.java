@@ -49,6 +49,10 @@ import org.jspecify.annotations.Nullable;
  * sockets and no threads. It stands still until it is moved, so that the same calls give the same history.
  */
 final class EngineLife implements AutoCloseable {
+
+    /** So many subjects {@code _P.n} are listened to. */
+    static final int DELIVER_SUBJECTS = 16;
+
     static final String ACCOUNT = "A";
     static final Path STORE = Path.of("/data").toAbsolutePath();
 
@@ -145,7 +149,9 @@ final class EngineLife implements AutoCloseable {
 
     /** Lets push consumers deliver. Before that they stand where the recovery has left them. */
     void listenToPushes() {
-        listenTo("_P.>");
+        for (int i = 0; i < DELIVER_SUBJECTS; i++) {
+            listenTo("_P." + i); // a push consumer waits for a subscriber of its very subject
+        }
     }
 
     private final JetStream.Setup setup;
