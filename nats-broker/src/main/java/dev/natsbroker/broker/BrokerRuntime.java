@@ -114,7 +114,8 @@ final class BrokerRuntime implements BrokerView {
         if (finder != null) {
             finder.connect(renewal.worker(), this::renewAccounts, () -> Objects.requireNonNull(inForce.operator()));
         }
-        this.sharing = new Sharing(accountSetup.accounts(), clock, random, serverName(), this::clusterName, control);
+        this.sharing = new Sharing(
+                accountSetup.accounts(), clock, random, serverId(), serverName(), this::clusterName, control);
         sharing.apply(options);
         this.clients = new Clients(
                 SettingsPublisher.initial(options, prepared.admission(), serverId),

@@ -2,12 +2,14 @@ package dev.natsbroker.broker;
 
 import dev.natsbroker.broker.cluster.PeerHost;
 import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.cluster.PeerStatistics;
 import dev.natsbroker.broker.cluster.PeerTraffic;
 import dev.natsbroker.broker.cluster.gateway.GatewayEvents;
 import dev.natsbroker.broker.cluster.gateway.GatewayFigures;
 import dev.natsbroker.broker.cluster.gateway.GatewayService;
 import dev.natsbroker.broker.cluster.leaf.JetStreamExtension;
 import dev.natsbroker.broker.cluster.leaf.JetStreamExtension.Standing;
+import dev.natsbroker.broker.cluster.leaf.ClosedLeafNode;
 import dev.natsbroker.broker.cluster.leaf.LeafFigures;
 import dev.natsbroker.broker.cluster.leaf.LeafService;
 import dev.natsbroker.broker.cluster.route.RouteEvents;
@@ -22,6 +24,7 @@ import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.ServersView;
+import dev.natsbroker.broker.monitoring.ShownCluster;
 import dev.natsbroker.broker.protocol.ServerInfo;
 import dev.natsbroker.broker.routing.RouteCache;
 import dev.natsbroker.broker.runtime.ServerLog;
@@ -53,6 +56,7 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
 
     private volatile Addresses own = Addresses.NONE;
     private volatile Addresses others = Addresses.NONE;
+    private volatile boolean hasNamedOthers;
 
     /** Where clients may connect to, and where WebSocket clients may. */
     private record Addresses(List<String> clients, List<String> webSocket) {
@@ -270,16 +274,19 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
         }
     }
 
-    /** Adds to the INFO of clients what they have to know of the cluster: other servers only once there are some. */
+    /**
+     * Adds to the INFO of clients what they have to know of the cluster. Addresses are named from the first other server on, also when the last
+     * one has left: clients keep the list that they have if INFO has none.
+     */
     ServerInfo addTo(ServerInfo info, boolean isWebSocket) {
-        String cluster = clusterName();
+        String cluster = ShownCluster.of(broker);
         if (cluster == null) {
             return info;
         }
         List<String> ofOthers = others.of(isWebSocket);
         return info.inCluster(
                 cluster,
-                ofOthers.isEmpty()
+                ofOthers.isEmpty() && !hasNamedOthers
                         ? List.of()
                         : Stream.concat(own.of(isWebSocket).stream(), ofOthers.stream())
                                 .distinct()
@@ -291,6 +298,7 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
         Addresses changed = new Addresses(urls, webSocketUrls);
         if (!changed.equals(others) && !broker.options().cluster().noAdvertise()) {
             others = changed;
+            hasNamedOthers = true;
             broker.clusterChanged();
         }
         if (leafNodes != null && !broker.options().leafNodes().noAdvertise()) {
@@ -410,13 +418,23 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
     }
 
     @Override
+    public PeerStatistics statistics() {
+        return host.statistics();
+    }
+
+    @Override
+    public List<ClosedLeafNode> closedLeafNodes() {
+        return leafNodes == null ? List.of() : leafNodes.nodes().closed();
+    }
+
+    @Override
     public long slowPeers() {
-        return host.statistics().slow();
+        return host.statistics().slow().total();
     }
 
     @Override
     public long stalePeers() {
-        return host.statistics().stale();
+        return host.statistics().stale().total();
     }
 
     @Override

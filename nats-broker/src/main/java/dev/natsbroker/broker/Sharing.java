@@ -4,6 +4,7 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.account.ImportedStreams;
 import dev.natsbroker.broker.account.StreamImport;
+import dev.natsbroker.broker.cluster.Hashes;
 import dev.natsbroker.broker.config.AccountOptions;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ExportLookup;
@@ -20,6 +21,7 @@ import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.ServiceImport;
 import dev.natsbroker.broker.routing.ServiceLatency;
 import dev.natsbroker.broker.routing.ServiceResponses;
+import dev.natsbroker.broker.routing.SharedLatency;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.subject.SubjectPairing;
 import java.util.ArrayList;
@@ -45,6 +47,8 @@ final class Sharing {
     private final String serverName;
     private final Supplier<@Nullable String> clusterName;
     private final ControlLane control;
+    private final RequestInfo responders;
+    private final @Nullable SharedLatency sharedLatency;
     private final Map<Account, Installed> installed = new HashMap<>();
     private final Map<Account, Subscription> jetStreamOfOthers = new HashMap<>();
     private final Map<Account, ServiceResponses> responses = new HashMap<>();
@@ -54,6 +58,7 @@ final class Sharing {
             Accounts accounts,
             BrokerClock clock,
             RandomGenerator random,
+            String serverId,
             String serverName,
             Supplier<@Nullable String> clusterName,
             ControlLane control) {
@@ -63,6 +68,12 @@ final class Sharing {
         this.random = random;
         this.serverName = serverName;
         this.clusterName = clusterName;
+        this.responders = new RequestInfo(serverName, clusterName, true);
+        Account system = accounts.systemAccount();
+        this.sharedLatency = system == null
+                ? null
+                : new SharedLatency(
+                        system, Hashes.shortName(serverId, SharedLatency.NAME_LENGTH), responders, clock, this::watch);
     }
 
     /** Takes over valid options. Clients stay connected, and imports that have not changed go on without a gap. */
@@ -73,6 +84,12 @@ final class Sharing {
                 .toList()
                 .forEach(gone -> install(gone, AccountOptions.of(gone.name()), byName));
         byName.values().forEach(account -> install(accounts.require(account.name()), account, byName));
+        if (sharedLatency != null) {
+            byName.values()
+                    .forEach(account -> sharedLatency.configure(
+                            accounts.require(account.name()),
+                            account.exports().stream().anyMatch(export -> export.latency() != null)));
+        }
         shareJetStreamOfOthers(options);
     }
 
@@ -163,7 +180,8 @@ final class Sharing {
                         exporter,
                         latency.subject(),
                         latency.samplingPercent(),
-                        serverName,
+                        responders,
+                        sharedLatency,
                         clock,
                         random,
                         new Nuid(random)::next);

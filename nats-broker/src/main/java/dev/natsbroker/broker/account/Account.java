@@ -21,10 +21,12 @@ public final class Account {
     private final AtomicInteger connections = new AtomicInteger();
     private final RemoteConnections elsewhere = new RemoteConnections();
     private final LeafNodeCount leafNodes = new LeafNodeCount();
+    private final AccountTraffic traffic = new AccountTraffic();
     private volatile AccountLimits limits = AccountLimits.NONE;
     private volatile @Nullable MappingTable mappings;
     private volatile @Nullable TraceOptions tracing;
     private volatile @Nullable PermissionOptions refused;
+    private volatile @Nullable ResponseWatcher responseWatcher;
 
     /** An account without limits and mappings. */
     public Account(String name, boolean system) {
@@ -73,6 +75,16 @@ public final class Account {
         this.tracing = options;
     }
 
+    /** Who times the responses of the account's clients; null unless it exports a service that is measured. */
+    public @Nullable ResponseWatcher responseWatcher() {
+        return responseWatcher;
+    }
+
+    /** Replaces that; publishers see it at once. */
+    public void responseWatcher(@Nullable ResponseWatcher watcher) {
+        this.responseWatcher = watcher;
+    }
+
     /** What no client of the account may do, whatever its user may: for tests. Connections see it when their settings change. */
     public void refuse(@Nullable PermissionOptions newRefused) {
         this.refused = newRefused;
@@ -108,6 +120,11 @@ public final class Account {
     /** The leaf node connections of the account. */
     public LeafNodeCount leafNodes() {
         return leafNodes;
+    }
+
+    /** The messages that no open client connection counts. */
+    public AccountTraffic traffic() {
+        return traffic;
     }
 
     /** The number of clients. */

@@ -58,7 +58,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
     private final InetSocketAddress address;
     private Timers.@Nullable Timer handshakeTimer;
     private volatile @Nullable CloseReason closeReason;
-    private @Nullable TlsInfo tls;
+    private volatile @Nullable TlsInfo tls;
     private volatile String shownName = "";
     private volatile long lastReadNanos;
     private long inMessages;
@@ -484,7 +484,8 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
                 link.pendingBytes(),
                 traffic(),
                 subscriptionCount,
-                subscriptions);
+                subscriptions,
+                tls);
     }
 
     /** How traces show the connection; {@code peer} is what the other server has said of itself, if it has. Any thread. */

@@ -1,7 +1,9 @@
 package dev.natsbroker.broker.cluster;
 
+import dev.natsbroker.broker.link.TlsInfo;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A connection to another server as monitoring shows it.
@@ -12,6 +14,7 @@ import java.util.List;
  * @param pendingBytes what waits for the other server's reads
  * @param subscriptionCount how many subscriptions the other server has told of
  * @param subscriptions these, if they were asked for
+ * @param tls what the TLS handshake agreed on; null without TLS
  */
 public record PeerFigures(
         long id,
@@ -25,4 +28,5 @@ public record PeerFigures(
         long pendingBytes,
         PeerTraffic traffic,
         int subscriptionCount,
-        List<PeerSubscription> subscriptions) {}
+        List<PeerSubscription> subscriptions,
+        @Nullable TlsInfo tls) {}

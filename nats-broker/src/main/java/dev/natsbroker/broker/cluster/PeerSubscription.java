@@ -2,10 +2,6 @@ package dev.natsbroker.broker.cluster;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * What somebody on another server listens to, for monitoring.
- *
- * @param messages how many went there for it
- */
+/** What somebody on another server listens to, for monitoring. */
 public record PeerSubscription(
-        String account, String subject, @Nullable String queue, long messages) {}
+        String account, String subject, @Nullable String queue) {}

@@ -82,7 +82,7 @@ public final class RemoteInterest {
     /** The subscriptions, for monitoring. Any thread. */
     public List<PeerSubscription> list(String account) {
         return subscriptions.values().stream()
-                .map(each -> new PeerSubscription(account, text(each.subject()), queueOf(each), each.delivered()))
+                .map(each -> new PeerSubscription(account, text(each.subject()), queueOf(each)))
                 .toList();
     }
 

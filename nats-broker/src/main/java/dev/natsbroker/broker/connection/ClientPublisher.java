@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.connection;
 
+import dev.natsbroker.broker.account.ResponseWatcher;
 import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.message.ConnectionKind;
@@ -104,6 +105,10 @@ final class ClientPublisher implements MessageOrigin {
             return;
         }
         connection.session().acknowledge();
+        ResponseWatcher watcher = routes.account().responseWatcher();
+        if (watcher != null && goesOn) {
+            watcher.published(message);
+        }
         int taken = goesOn ? loop.router().publish(message, routes, source, way) : 0;
         if (taken == 0 && noResponders && message.hasReply()) {
             answerNoResponders(message, routes);

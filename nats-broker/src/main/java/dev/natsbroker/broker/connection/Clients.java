@@ -1,8 +1,11 @@
 package dev.natsbroker.broker.connection;
 
+import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.auth.ConnectionAdmission;
 import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.message.ConnectionKind;
+import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.protocol.ClientDecoder;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.runtime.BrokerClock;
@@ -86,7 +89,7 @@ public final class Clients {
     }
 
     /** What applies now to WebSocket clients. */
-    ClientSettings webSocketSettings() {
+    public ClientSettings webSocketSettings() {
         return webSocketSettings;
     }
 
@@ -134,21 +137,37 @@ public final class Clients {
     }
 
     void close(ClientConnection client, CloseReason reason) {
-        if (open.remove(client.id()) == null) {
+        if (!open.containsKey(client.id())) {
             return;
         }
-        openCount.decrementAndGet();
         countReason(reason);
         ClosedClient ended = new ClosedClient(client.snapshot(keepsSubscriptions(client)), reason, clock.now());
-        watcher.closed(ended);
         closedLock.lock();
         try {
+            open.remove(client.id());
+            openCount.decrementAndGet();
+            countForAccount(ended, client.loop().router().batch());
             closed.addLast(ended);
             while (closed.size() > settings.maxClosedClients()) {
                 closed.removeFirst();
             }
         } finally {
             closedLock.unlock();
+        }
+        watcher.closed(ended);
+    }
+
+    private void countForAccount(ClosedClient ended, DeliveryBatch batch) {
+        Account account = accounts.find(ended.client().account());
+        if (account == null) {
+            return;
+        }
+        ClientSnapshot.Traffic traffic = ended.client().traffic();
+        account.traffic().countReceived(ConnectionKind.CLIENT, traffic.inMessages(), traffic.inBytes(), batch);
+        account.traffic().countSent(ConnectionKind.CLIENT, traffic.outMessages(), traffic.outBytes(), batch);
+        if (ended.reason() == CloseReason.SLOW_CONSUMER_PENDING_BYTES
+                || ended.reason() == CloseReason.SLOW_CONSUMER_WRITE_DEADLINE) {
+            account.traffic().countSlowConsumer(batch);
         }
     }
 
@@ -209,6 +228,20 @@ public final class Clients {
     /** The open connections, in no order. */
     public Collection<ClientConnection> open() {
         return open.values();
+    }
+
+    /**
+     * The open connections at a moment at which {@code ofClosed} reads what accounts have counted of the closed ones. So each connection is in
+     * exactly one of the two, and the sums never fall.
+     */
+    public List<ClientConnection> openWhile(Runnable ofClosed) {
+        closedLock.lock();
+        try {
+            ofClosed.run();
+            return List.copyOf(open.values());
+        } finally {
+            closedLock.unlock();
+        }
     }
 
     /** The open connection with this number, or null. */

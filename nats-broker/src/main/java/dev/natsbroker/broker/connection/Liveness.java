@@ -20,6 +20,7 @@ final class Liveness {
     private Timers.@Nullable Timer timer;
     private int unanswered;
     private boolean firstPingSent;
+    private long startNanos;
     private long pingSentNanos;
     private long rttMeasuredNanos;
     private volatile long rttNanos;
@@ -30,15 +31,21 @@ final class Liveness {
         this.clients = clients;
         this.timers = timers;
         this.lastActivityNanos = clients.clock().nanoTime();
+        this.startNanos = lastActivityNanos;
     }
 
     /** Starts before CONNECT: a silent client is PINGed after one interval. */
     void start() {
+        startNanos = clients.clock().nanoTime();
         schedule(interval());
     }
 
-    /** The client sent CONNECT: the first PING comes soon, with up to a fifth of jitter. */
+    /** The client sent CONNECT: the first PING comes soon, with up to a fifth of jitter. Until then the time since INFO is the round trip. */
     void connected() {
+        if (rttNanos == 0) {
+            rttMeasuredNanos = clients.clock().nanoTime();
+            rttNanos = rttMeasuredNanos - startNanos;
+        }
         if (!firstPingSent) {
             long early = Math.min(interval(), FIRST_PING_NANOS);
             schedule(early + clients.random().nextLong(Math.max(1, early / 5)));

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.connection;
 
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.account.ResponseWatcher;
 import dev.natsbroker.broker.auth.AuthResult;
 import dev.natsbroker.broker.auth.AuthResult.Refusal;
 import dev.natsbroker.broker.auth.Authentication;
@@ -288,11 +289,15 @@ final class Login implements Authentication.Peer {
                         message.shownBuffer(), message.shownOffset(), message.shownLength(), subscription.queue());
     }
 
-    /** Remembers a reply subject that the client may now publish to. Called on publishers' threads. */
+    /** Remembers a reply subject that the client may now publish to, and whose use may be timed. Called on publishers' threads. */
     void replyReceived(Message message) {
         ResponsePermits permits = responsePermits;
         if (permits != null) {
             permits.allow(message.buffer(), message.replyOffset(), message.replyLength());
+        }
+        ResponseWatcher watcher = account.responseWatcher();
+        if (watcher != null) {
+            watcher.delivered(message);
         }
     }
 

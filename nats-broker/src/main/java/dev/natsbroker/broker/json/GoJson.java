@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.json;
 
+import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -10,6 +11,7 @@ import java.time.temporal.ChronoField;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.SerializableString;
 import tools.jackson.core.io.CharacterEscapes;
 import tools.jackson.core.io.SerializedString;
@@ -43,41 +45,53 @@ public final class GoJson {
             .toFormatter()
             .withZone(ZoneOffset.UTC);
 
-    private static final JsonMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
-                    .characterEscapes(new HtmlSafeEscapes())
-                    .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
-                    .build())
-            .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY, MapperFeature.SORT_CREATOR_PROPERTIES_FIRST)
-            .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
-            .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
-            .defaultPrettyPrinter(twoBlanks())
-            .addModule(new SimpleModule("go")
-                    .addSerializer(Instant.class, new InstantWriter())
-                    .addSerializer(JsonWritable.class, new WritableWriter())
-                    .addSerializer(double.class, new DoubleWriter())
-                    .addSerializer(Double.class, new DoubleWriter()))
-            .build();
+    private static final JsonFactory STREAMING = factory();
+
+    /** Loaded when it is first used, which takes several times as long as the generator alone. */
+    private static final class Mapping {
+        static final JsonMapper MAPPER = JsonMapper.builder(factory())
+                .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY, MapperFeature.SORT_CREATOR_PROPERTIES_FIRST)
+                .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+                .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+                .defaultPrettyPrinter(twoBlanks())
+                .addModule(new SimpleModule("go")
+                        .addSerializer(Instant.class, new InstantWriter())
+                        .addSerializer(JsonWritable.class, new WritableWriter())
+                        .addSerializer(double.class, new DoubleWriter())
+                        .addSerializer(Double.class, new DoubleWriter()))
+                .build();
+    }
 
     private GoJson() {}
 
     /** UTF-8, indented. */
     public static byte[] indented(Object value) {
-        return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsBytes(value);
+        return Mapping.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsBytes(value);
     }
 
     /** UTF-8, on one line. */
     public static byte[] compact(Object value) {
-        return MAPPER.writeValueAsBytes(value);
+        return Mapping.MAPPER.writeValueAsBytes(value);
+    }
+
+    /** {@link #compact} for a value that writes nothing but names, texts, numbers and truth values: the first call is much quicker. */
+    public static byte[] streamed(JsonWritable value) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (JsonGenerator json = STREAMING.createGenerator(ObjectWriteContext.empty(), bytes)) {
+            value.writeTo(json);
+        }
+        return bytes.toByteArray();
     }
 
     /** What {@code json} says, as a tree that can be changed and written again. */
     public static JsonNode tree(byte[] json) {
-        return MAPPER.readTree(json);
+        return Mapping.MAPPER.readTree(json);
     }
 
     /** Reads {@code json} token by token, for whoever has to see repeated keys; {@code readValueAsTree} takes a single value of it. */
     public static JsonParser parser(byte[] json) {
-        return MAPPER.reader()
+        return Mapping.MAPPER
+                .reader()
                 .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                 .createParser(json);
     }
@@ -90,6 +104,13 @@ public final class GoJson {
     /** A time in RFC 3339 with up to nine digits of a second, in UTC. */
     public static String text(Instant time) {
         return RFC_3339_NANO.format(time);
+    }
+
+    private static JsonFactory factory() {
+        return JsonFactory.builder()
+                .characterEscapes(new HtmlSafeEscapes())
+                .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
+                .build();
     }
 
     private static DefaultPrettyPrinter twoBlanks() {

@@ -33,6 +33,11 @@ public record OriginInfo(
     /** The type of a leaf node: none. */
     public static final String LEAF_NODE = "";
 
+    /** The same after another measurement of the round trip. */
+    public OriginInfo withRoundTrip(long nanos) {
+        return new OriginInfo(start, host, id, type, account, user, name, language, version, nanos, signed);
+    }
+
     /** The account's name for people. */
     public String accountName() {
         return signed == null ? account : signed.accountName();

@@ -1,7 +1,9 @@
 package dev.natsbroker.broker.message;
 
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -25,6 +27,12 @@ public final class PublisherPlaces<T> {
         Object[] present = places.get();
         Object found = index < present.length ? present[index] : null;
         return found == null ? add(index) : (T) found;
+    }
+
+    /** Shows what is kept for each thread; other threads see it as it was a moment ago. */
+    @SuppressWarnings("unchecked") // only add() fills the places
+    public void forEach(Consumer<T> action) {
+        Arrays.stream(places.get()).filter(Objects::nonNull).forEach(kept -> action.accept((T) kept));
     }
 
     private T add(int index) {

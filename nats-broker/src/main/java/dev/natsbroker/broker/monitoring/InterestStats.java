@@ -7,15 +7,15 @@ import java.util.Collection;
 /**
  * Figures of the subscription indexes of one or more accounts.
  *
- * @param numCache subjects in the match cache; 0, because each event loop keeps a cache of its own
+ * @param numCache subjects in the match caches of all event loops
  * @param numMatches subjects that publishers looked up
  * @param cacheHitRate share of them that a loop's cache answered, 0 to 1
- * @param maxFanout 0, as there is no common cache to take it from
- * @param avgFanout 0, as there is no common cache to take it from
+ * @param maxFanout the most receivers of a cached subject
+ * @param avgFanout their mean number
  */
 public record InterestStats(
         int numSubscriptions,
-        int numCache,
+        long numCache,
         long numInserts,
         long numRemoves,
         long numMatches,
@@ -33,6 +33,14 @@ public record InterestStats(
             inserts += interest.inserts();
             removes += interest.removes();
         }
-        return new InterestStats(subscriptions, 0, inserts, removes, matches.total(), matches.hitRate(), 0, 0);
+        return new InterestStats(
+                subscriptions,
+                matches.cached(),
+                inserts,
+                removes,
+                matches.total(),
+                matches.hitRate(),
+                matches.receiversMax(),
+                matches.receiversMean());
     }
 }

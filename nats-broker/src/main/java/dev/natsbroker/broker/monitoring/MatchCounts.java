@@ -5,6 +5,7 @@ import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.routing.RouteCache;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -17,9 +18,12 @@ import java.util.concurrent.TimeUnit;
  *
  * @param hits answered by a loop's cache
  * @param misses answered by the account's index
+ * @param cached subjects in the caches; one counts for each loop that has it
+ * @param receivers of all these subjects together
+ * @param receiversMax of one of them
  */
-public record MatchCounts(long hits, long misses) {
-    private static final MatchCounts NONE = new MatchCounts(0, 0);
+public record MatchCounts(long hits, long misses, long cached, long receivers, int receiversMax) {
+    private static final MatchCounts NONE = new MatchCounts(0, 0, 0, 0, 0);
     /** A loop that is busier than that is left out: the page is not worth the wait. */
     private static final long ANSWER_MILLIS_MAX = 200;
 
@@ -54,17 +58,28 @@ public record MatchCounts(long hits, long misses) {
         MatchCounts sum = NONE;
         for (Account account : accounts) {
             RouteCache cache = loop.router().cacheOf(account);
-            sum = sum.plus(new MatchCounts(cache.hits(), cache.misses()));
+            IntSummaryStatistics fanouts = cache.fanouts();
+            sum = sum.plus(new MatchCounts(
+                    cache.hits(), cache.misses(), fanouts.getCount(), fanouts.getSum(), Math.max(0, fanouts.getMax())));
         }
         return sum;
     }
 
     private MatchCounts plus(MatchCounts other) {
-        return new MatchCounts(hits + other.hits, misses + other.misses);
+        return new MatchCounts(
+                hits + other.hits,
+                misses + other.misses,
+                cached + other.cached,
+                receivers + other.receivers,
+                Math.max(receiversMax, other.receiversMax));
     }
 
     long total() {
         return hits + misses;
+    }
+
+    double receiversMean() {
+        return cached == 0 ? 0 : (double) receivers / cached;
     }
 
     double hitRate() {

@@ -1,7 +1,9 @@
 package dev.natsbroker.broker.monitoring;
 
+import dev.natsbroker.broker.cluster.PeerStatistics;
 import dev.natsbroker.broker.cluster.PeerTraffic;
 import dev.natsbroker.broker.cluster.gateway.GatewayFigures;
+import dev.natsbroker.broker.cluster.leaf.ClosedLeafNode;
 import dev.natsbroker.broker.cluster.leaf.LeafFigures;
 import dev.natsbroker.broker.cluster.route.RouteFigures;
 import java.net.InetSocketAddress;
@@ -70,6 +72,26 @@ public interface ServersView {
      */
     @API(status = API.Status.INTERNAL)
     PeerTraffic traffic();
+
+    /**
+     * What was counted of all connections since the start.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default PeerStatistics statistics() {
+        return new PeerStatistics();
+    }
+
+    /**
+     * The leaf node connections that have ended last, oldest first.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default List<ClosedLeafNode> closedLeafNodes() {
+        return List.of();
+    }
 
     /** How many other servers were cut off because they did not take their messages. */
     long slowPeers();

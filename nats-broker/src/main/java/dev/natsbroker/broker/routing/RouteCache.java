@@ -4,6 +4,7 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Interest;
 import dev.natsbroker.broker.account.PrefixedSubjects;
 import dev.natsbroker.broker.subject.Subjects;
+import java.util.IntSummaryStatistics;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,6 +109,18 @@ public final class RouteCache {
             table = new @Nullable Route[table.length * 4];
             displaced = 0;
         }
+    }
+
+    /** The numbers of receivers of the subjects that are cached and still valid. */
+    public IntSummaryStatistics fanouts() {
+        IntSummaryStatistics fanouts = new IntSummaryStatistics();
+        for (Route route : table) {
+            if (route != null
+                    && route.isCurrent(interest.literalGeneration(route.hash()), interest.wildcardGeneration())) {
+                fanouts.accept(route.matches().plainCount() + route.matches().groupCount());
+            }
+        }
+        return fanouts;
     }
 
     /** How many subjects were found here. */

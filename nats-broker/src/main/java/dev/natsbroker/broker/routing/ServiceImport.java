@@ -111,13 +111,16 @@ public final class ServiceImport implements AccountBridge {
 
         ServiceLatency.@Nullable Measurement measurement =
                 !isAnswered || latency == null ? null : latency.begin(request, info.json(request.origin(), null));
+        if (latency != null && !request.hasReply()) {
+            latency.refuse(request, info.json(request.origin(), null), router);
+        }
         long expected =
                 isAnswered ? responses.expect(request, importer, terms, measurement, router) : OpenRequests.NONE;
         Crossings.Crossing crossing = crossings.begin(exporter.name());
         try {
             // Not the subject that a stored message is shown under: the importer chooses that, and JetStream would act on it.
             crossing.message.to(subject, 0, length);
-            write(request, before, expected, crossing, router.batch());
+            write(request, before, expected, measurement, crossing, router.batch());
             if (measurement != null) {
                 measurement.handedOver();
             }
@@ -139,10 +142,15 @@ public final class ServiceImport implements AccountBridge {
             Message request,
             Crossings.@Nullable Crossing before,
             long expected,
+            ServiceLatency.@Nullable Measurement measurement,
             Crossings.Crossing crossing,
             DeliveryBatch batch) {
         OutboundMessage message = crossing.message;
-        if (expected != OpenRequests.NONE) {
+        if (measurement != null && terms.isSingle()) {
+            byte[] reply =
+                    measurement.replyFor(responses.subjectOf(expected, new byte[ServiceResponses.SUBJECT_LENGTH]));
+            message.reply(reply, 0, reply.length);
+        } else if (expected != OpenRequests.NONE) {
             byte[] reply = responses.subjectOf(expected, batch.subjectSpace(ServiceResponses.SUBJECT_LENGTH));
             message.reply(reply, 0, ServiceResponses.SUBJECT_LENGTH);
         }

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.routing;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageOrigin;
 import dev.natsbroker.broker.message.MessageSource;
@@ -9,6 +10,7 @@ import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -22,14 +24,16 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceLatency {
     private static final String TYPE = "io.nats.server.metric.v1.service_latency";
     private static final int OK = 200;
+    private static final int BAD_REQUEST = 400;
     static final int UNAVAILABLE = 503;
     static final int TIMEOUT = 504;
 
     private final Account exporter;
-    private final byte[] subject;
+    private final String subject;
     private final BrokerClock clock;
     private final LatencySampling sampling;
     private final RequestInfo responders;
+    private final @Nullable SharedLatency shared;
     private final Supplier<String> ids;
 
     /**
@@ -37,22 +41,25 @@ public final class ServiceLatency {
      *
      * @param subject where they are published
      * @param samplingPercent the share of the requests; 0 for those that are traced
-     * @param server the name of this server
+     * @param responders describes clients with all that is known of them
+     * @param shared has the servers of responders take part; null where there are none
      * @param ids makes unique ids
      */
     public ServiceLatency(
             Account exporter,
             String subject,
             int samplingPercent,
-            String server,
+            RequestInfo responders,
+            @Nullable SharedLatency shared,
             BrokerClock clock,
             RandomGenerator random,
             Supplier<String> ids) {
         this.exporter = exporter;
-        this.subject = subject.getBytes(StandardCharsets.UTF_8);
+        this.subject = subject;
         this.clock = clock;
         this.sampling = new LatencySampling(samplingPercent, random);
-        this.responders = new RequestInfo(server, () -> null, true);
+        this.responders = responders;
+        this.shared = shared;
         this.ids = ids;
     }
 
@@ -66,6 +73,29 @@ public final class ServiceLatency {
                 : new Measurement(requester, origin == null ? 0 : origin.roundTripNanos(), trigger);
     }
 
+    /** Reports a request that names no subject for its response, if it is chosen. */
+    void refuse(Message request, String requester, Router router) {
+        Measurement measurement = begin(request, requester);
+        if (measurement != null) {
+            measurement.failed(BAD_REQUEST, router);
+        }
+    }
+
+    /** Publishes {@code json} as a message of the server. */
+    static void publish(String subject, String json, Account account, Router router) {
+        OutboundMessage message = new OutboundMessage()
+                .to(subject.getBytes(StandardCharsets.UTF_8))
+                .body(new byte[0], json.getBytes(StandardCharsets.UTF_8));
+        router.publish(message.view(), router.cacheOf(account), MessageSource.SYSTEM);
+    }
+
+    /**
+     * What the server of a responder has measured.
+     *
+     * @param responder its description in JSON
+     */
+    record Report(String responder, long roundTripNanos, long serviceNanos) {}
+
     /** One request. */
     final class Measurement {
         private final String requester;
@@ -73,7 +103,17 @@ public final class ServiceLatency {
         private final LatencySampling.Trigger trigger;
         private final long beganNanos = clock.nanoTime();
         private final Instant began = clock.now();
+        private final AtomicBoolean isPublished = new AtomicBoolean();
         private long handedOverNanos = beganNanos;
+
+        /** The reply subject by which it has asked for a report; null if it has not. */
+        private volatile @Nullable String reply;
+
+        /** Report and response come on different connections, in any order. */
+        private volatile @Nullable Report report;
+
+        /** From the hand-over to a response of another server; negative before that. */
+        private volatile long awayNanos = -1;
 
         private Measurement(String requester, long requesterNanos, LatencySampling.Trigger trigger) {
             this.requester = requester;
@@ -86,19 +126,73 @@ public final class ServiceLatency {
             handedOverNanos = clock.nanoTime();
         }
 
+        /** The reply subject in place of {@code plain}: it asks the responder's server for its half, where there may be one. */
+        byte[] replyFor(byte[] plain) {
+            if (shared == null) {
+                return plain;
+            }
+            String asking = shared.expect(new String(plain, StandardCharsets.US_ASCII), this);
+            reply = asking;
+            return asking.getBytes(StandardCharsets.US_ASCII);
+        }
+
         /** The service has responded. */
-        void answered(Message response, Router router) {
+        void answered(Message response, MessageSource source, Router router) {
+            long nanos = Math.max(0, clock.nanoTime() - handedOverNanos);
             MessageOrigin responder = response.origin();
-            long responderNanos = responder == null ? 0 : responder.roundTripNanos();
-            long system = handedOverNanos - beganNanos;
-            long service = Math.max(0, clock.nanoTime() - handedOverNanos - responderNanos);
-            String who = responder == null ? "" : ",\"responder\":" + responders.json(responder, null);
-            publish(router, OK, "", who, service, system, requesterNanos + responderNanos + service + system);
+            if (responder != null) {
+                long roundTrip = responder.roundTripNanos();
+                long service = Math.max(0, nanos - roundTrip);
+                succeeded(
+                        new Report(responders.json(responder, null), roundTrip, service), roundTrip + service, router);
+            } else if (shared == null || reply == null || source.kind() == ConnectionKind.SYSTEM) {
+                succeeded(null, nanos, router);
+            } else {
+                awayNanos = nanos;
+                Report known = report;
+                if (known == null) {
+                    shared.afterReportTime(later -> succeeded(report, nanos, later));
+                } else {
+                    succeeded(known, nanos, router);
+                }
+            }
+        }
+
+        /** The server of the responder has sent its half. */
+        void reported(Report half, Router router) {
+            report = half;
+            long nanos = awayNanos;
+            if (nanos >= 0) {
+                succeeded(half, nanos, router);
+            }
+        }
+
+        /** @param nanos from the hand-over to the response; what the responder has not used of it was spent between servers */
+        private void succeeded(@Nullable Report half, long nanos, Router router) {
+            long handOver = handedOverNanos - beganNanos;
+            long total = requesterNanos + handOver + nanos;
+            if (half == null) {
+                publish(router, OK, "", "", nanos, handOver, total);
+            } else {
+                long between = Math.max(0, nanos - half.serviceNanos() - half.roundTripNanos());
+                publish(
+                        router,
+                        OK,
+                        "",
+                        ",\"responder\":" + half.responder(),
+                        half.serviceNanos(),
+                        handOver + between,
+                        total);
+            }
         }
 
         /** There was no response. */
         void failed(int status, Router router) {
-            String text = status == TIMEOUT ? "Service Timeout" : "Service Unavailable";
+            String text = switch (status) {
+                case BAD_REQUEST -> "Bad Request";
+                case TIMEOUT -> "Service Timeout";
+                default -> "Service Unavailable";
+            };
             publish(router, status, ",\"description\":\"" + text + '"', "", 0, 0, 0);
         }
 
@@ -110,6 +204,13 @@ public final class ServiceLatency {
                 long service,
                 long system,
                 long total) {
+            if (isPublished.getAndSet(true)) {
+                return;
+            }
+            String asking = reply;
+            if (shared != null && asking != null) {
+                shared.forget(asking);
+            }
             String header = trigger == LatencySampling.NONE
                     ? ""
                     : ",\"header\":{" + GoJson.compactText(trigger.name()) + ":[" + GoJson.compactText(trigger.value())
@@ -119,9 +220,7 @@ public final class ServiceLatency {
                     + ",\"requestor\":" + requester + responder + header + ",\"start\":"
                     + GoJson.compactText(GoJson.text(began.minusNanos(requesterNanos))) + ",\"service\":" + service
                     + ",\"system\":" + system + ",\"total\":" + total + '}';
-            OutboundMessage message =
-                    new OutboundMessage().to(subject).body(new byte[0], json.getBytes(StandardCharsets.UTF_8));
-            router.publish(message.view(), router.cacheOf(exporter), MessageSource.SYSTEM);
+            ServiceLatency.publish(subject, json, exporter, router);
         }
     }
 }

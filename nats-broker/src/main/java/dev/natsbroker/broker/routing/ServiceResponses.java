@@ -85,7 +85,7 @@ public final class ServiceResponses implements AccountBridge {
 
     /** The number of the request that a response to this subject answers; negative if it names none. */
     private long numberOf(byte[] subject, int offset, int length) {
-        if (length != SUBJECT_LENGTH) {
+        if (length != SUBJECT_LENGTH && length != MeasuredReplies.LENGTH) {
             return OpenRequests.NONE;
         }
         long number = 0;
@@ -199,10 +199,10 @@ public final class ServiceResponses implements AccountBridge {
         if (!request.terms.isSingle()) {
             request.lastNanos.setRelease(now);
         }
-        return respond(trace == null ? response : TracedDelivery.disabled(response), number, request, router);
+        return respond(trace == null ? response : TracedDelivery.disabled(response), source, number, request, router);
     }
 
-    private int respond(Message response, long number, OpenRequest request, Router router) {
+    private int respond(Message response, MessageSource source, long number, OpenRequest request, Router router) {
         Account requester = request.requester;
         ServiceLatency.Measurement measurement = request.measurement;
         boolean isLast = request.terms.isSingle() || response.bodyLength() == 0;
@@ -215,7 +215,7 @@ public final class ServiceResponses implements AccountBridge {
             }
             if (measurement != null && isLast) {
                 measuredOn(request.terms).remove(request);
-                measurement.answered(response, router);
+                measurement.answered(response, source, router);
             }
             return publishTo(inbox, length, response, router.cacheOf(requester), router);
         } finally {
@@ -227,6 +227,7 @@ public final class ServiceResponses implements AccountBridge {
     private static int publishTo(byte[] inbox, int length, Message response, RouteCache routes, Router router) {
         byte[] own = response.subjectBuffer();
         int ownOffset = response.subjectOffset();
+        int ownLength = response.subjectLength();
         MessageOrigin responder = response.origin();
         response.reroute(inbox, 0, length);
         // The requester chooses the reply subject: a service there must not take the responder for its client.
@@ -234,7 +235,7 @@ public final class ServiceResponses implements AccountBridge {
         try {
             return router.publish(response, routes, MessageSource.SERVICE_IMPORT);
         } finally {
-            response.reroute(own, ownOffset, SUBJECT_LENGTH);
+            response.reroute(own, ownOffset, ownLength);
             response.origin(responder);
         }
     }

@@ -27,9 +27,22 @@ enum PageService {
                     .flag("subscriptions", "subs", "true")
                     .text("account", "acc")
                     .text("test", "test")),
-    ROUTEZ("/routez", new Table("RoutezEventOptions").flag("subscriptions", "subs", "true")),
-    GATEWAYZ("/gatewayz", new Table("GatewayzEventOptions").flag("accounts", "accs", "true")),
-    LEAFZ("/leafz", new Table("LeafzEventOptions").flag("subscriptions", "subs", "true")),
+    ROUTEZ(
+            "/routez",
+            new Table("RoutezEventOptions")
+                    .flag("subscriptions", "subs", "true")
+                    .flag("subscriptions_detail", "subs", "detail")),
+    GATEWAYZ(
+            "/gatewayz",
+            new Table("GatewayzEventOptions")
+                    .text("name", "gw_name")
+                    .flag("accounts", "accs", "true")
+                    .text("account_name", "acc_name")
+                    .flag("subscriptions", "subs", "true")
+                    .flag("subscriptions_detail", "subs", "detail")),
+    LEAFZ(
+            "/leafz",
+            new Table("LeafzEventOptions").flag("subscriptions", "subs", "true").text("account", "acc")),
     ACCOUNTZ("/accountz", new Table("AccountzEventOptions").text("account", "acc")),
     JSZ(
             "/jsz",

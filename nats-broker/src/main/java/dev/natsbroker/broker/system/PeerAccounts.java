@@ -60,8 +60,13 @@ final class PeerAccounts implements LaneReceiver {
                 account.leafNodes().reported(server, event.path("leafnodes").asInt(0), clock.nanoTime());
             }
         } else {
-            accounts.all().forEach(account -> account.elsewhere().set(server, 0));
-            accounts.all().forEach(account -> account.leafNodes().reported(server, 0, clock.nanoTime()));
+            forget(server);
         }
+    }
+
+    /** The server with this id is gone, and its connections count no longer. */
+    void forget(String server) {
+        accounts.all().forEach(account -> account.elsewhere().set(server, 0));
+        accounts.all().forEach(account -> account.leafNodes().reported(server, 0, clock.nanoTime()));
     }
 }

@@ -6,9 +6,11 @@ import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.json.JsonType;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.Query;
+import dev.natsbroker.broker.monitoring.ShownCluster;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** What the body of a request says: which servers are asked, and the parameters of the page that is asked for. */
 final class RequestOptions {
@@ -37,7 +39,7 @@ final class RequestOptions {
         String ownDomain = options.jetStream().domain();
         return fits(serverName, view.serverName())
                 && fits(host, view.clients().settings().info().host())
-                && cluster.isEmpty()
+                && fits(cluster, Objects.requireNonNullElse(ShownCluster.of(view), ""))
                 && options.identity().tags().containsAll(tags)
                 && (domain.isEmpty() || domain.equals(ownDomain));
     }

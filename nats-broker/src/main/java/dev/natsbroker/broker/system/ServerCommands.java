@@ -1,10 +1,12 @@
 package dev.natsbroker.broker.system;
 
+import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.connection.ClientConnection;
-import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.json.GoJsonReader;
 import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.json.JsonType;
+import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.protocol.CloseReason;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +21,12 @@ final class ServerCommands {
         private long cid;
     }
 
-    private final Clients clients;
+    private final BrokerView view;
     private final @Nullable Runnable reload;
 
     /** @param reload reads the configuration again, and fails with the reason if that cannot be used; null if there is none to read */
-    ServerCommands(Clients clients, @Nullable Runnable reload) {
-        this.clients = clients;
+    ServerCommands(BrokerView view, @Nullable Runnable reload) {
+        this.view = view;
         this.reload = reload;
     }
 
@@ -33,16 +35,9 @@ final class ServerCommands {
     Answer follow(String name, byte[] body) {
         return switch (name) {
             case "RELOAD" -> reload();
-            case "KICK" -> {
-                ClientConnection client = target(body);
-                if (client == null) {
-                    yield Answer.refused("no such client or leafnode id");
-                }
-                client.requestClose(CloseReason.KICKED);
-                yield Answer.DONE;
-            }
+            case "KICK" -> kick(target(body));
             case "LDM" -> {
-                ClientConnection client = target(body);
+                ClientConnection client = view.clients().find(target(body));
                 if (client == null) {
                     yield Answer.refused("no such client id");
                 }
@@ -53,8 +48,22 @@ final class ServerCommands {
         };
     }
 
-    private @Nullable ClientConnection target(byte[] body) {
-        return clients.find(GoJsonReader.read(body, GoJsonReader.Unknown.IGNORE, Target.FIELDS, new Target()).cid);
+    private static long target(byte[] body) {
+        return GoJsonReader.read(body, GoJsonReader.Unknown.IGNORE, Target.FIELDS, new Target()).cid;
+    }
+
+    private Answer kick(long id) {
+        ClientConnection client = view.clients().find(id);
+        ServersView servers = view.servers();
+        PeerConnection leafNode = servers == null ? null : servers.statistics().leafNode(id);
+        if (client != null) {
+            client.requestClose(CloseReason.KICKED);
+        } else if (leafNode != null) {
+            leafNode.requestClose(CloseReason.KICKED);
+        } else {
+            return Answer.refused("no such client or leafnode id");
+        }
+        return Answer.DONE;
     }
 
     private Answer reload() {

@@ -18,22 +18,24 @@ final class ServerFigures {
     private final BrokerView view;
     private final EventWriter events;
     private final Supplier<Pages> pages;
+    private final KnownServers servers;
     private final ProcessFigures process = ProcessFigures.ofThisProcess();
 
-    ServerFigures(BrokerView view, EventWriter events, Supplier<Pages> pages) {
+    ServerFigures(BrokerView view, EventWriter events, Supplier<Pages> pages, KnownServers servers) {
+        this.servers = servers;
         this.view = view;
         this.events = events;
         this.pages = pages;
     }
 
-    /** How the server does. */
+    /** How the server does. Not to be called on a lane. */
     byte[] statsz() {
         return GoJson.compact((JsonWritable) json -> {
             json.writeStartObject();
             json.writeName("server");
             events.server().writeTo(json);
             json.writeName("statsz");
-            json.writeRawValue(GoJson.compactText(Statsz.of(view, process)));
+            json.writeRawValue(GoJson.compactText(Statsz.of(view, process, servers.count())));
             json.writeEndObject();
         });
     }

@@ -4,7 +4,7 @@ import dev.natsbroker.broker.config.IdentityOptions;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.JsonWritable;
 import dev.natsbroker.broker.monitoring.BrokerView;
-import dev.natsbroker.broker.monitoring.ServersView;
+import dev.natsbroker.broker.monitoring.ShownCluster;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import tools.jackson.core.JsonGenerator;
@@ -28,8 +28,7 @@ final class ServerIdentity implements JsonWritable {
         boolean hasJetStream = view.jetStream() != null;
         json.writeStartObject();
         writeNames(json);
-        ServersView servers = view.servers();
-        String cluster = servers == null ? null : servers.clusterName();
+        String cluster = ShownCluster.of(view);
         if (cluster != null && !cluster.isEmpty()) {
             json.writeStringProperty("cluster", cluster);
         }

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.system;
 
+import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.json.GoJson;
@@ -75,7 +76,7 @@ final class SystemAnswers {
     private byte @Nullable [] answer(SystemRequest request) {
         try {
             return switch (request.token(0)) {
-                case "USER" -> encoded(userInfo(request));
+                case "USER" -> userInfo(request);
                 case "ACCOUNT" -> ofAccount(request);
                 default -> ofServer(request);
             };
@@ -88,7 +89,7 @@ final class SystemAnswers {
         return answer == null ? null : answer.encode(server);
     }
 
-    private @Nullable Answer userInfo(SystemRequest request) {
+    private byte @Nullable [] userInfo(SystemRequest request) {
         MessageOrigin origin = request.origin();
         if (origin == null) {
             return null;
@@ -99,7 +100,7 @@ final class SystemAnswers {
         long expires = connection == null ? 0 : connection.snapshot(false).expiresSeconds();
         long left =
                 expires == 0 ? 0 : TimeUnit.SECONDS.toNanos(expires - view.now().getEpochSecond());
-        return Answer.of(GoJson.tree(GoJson.compact(UserInfo.of(client, permissions, left))));
+        return new UserInfo(client, permissions, left).encode(server);
     }
 
     private byte @Nullable [] ofServer(SystemRequest request) {
@@ -137,7 +138,9 @@ final class SystemAnswers {
                 : request.account().name();
         String name = request.token(2);
         if (name.equals("CONNS")) {
-            return figures.connections(account);
+            Account found = view.accounts().find(account);
+            // All servers are asked, and those without clients of the account keep silent.
+            return found == null || found.connections() == 0 ? null : figures.connections(account);
         }
         PageService service = name.equals("INFO") ? PageService.ACCOUNTZ : PageService.named(name);
         if (service == null) {

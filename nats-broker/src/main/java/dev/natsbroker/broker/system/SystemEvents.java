@@ -9,10 +9,14 @@ import dev.natsbroker.broker.connection.ClientWatcher;
 import dev.natsbroker.broker.connection.ClosedClient;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.lane.Lane;
+import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.OriginInfo;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.SignedUser;
+import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.CloseReason;
+import dev.natsbroker.broker.subject.Matches;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,12 +25,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
  * Tells the system account what happens: clients and leaf nodes that come and go, accounts whose connections change, the server's own figures, its end.
- * The default account's clients are not worth an event, unless they were turned away. Thread-safe.
+ * Thread-safe.
  */
 final class SystemEvents implements ClientWatcher, LeafWatcher {
     private static final long FIRST_BEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -43,12 +48,16 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
     private final EventWriter events;
     private final ServerFigures figures;
     private final Executor worker;
-    private final EventInterest interest = new EventInterest(this::begin);
+    private final EventInterest interest = new EventInterest(this::begin, this::tellFiguresSoon);
     /** Accounts whose connections have changed since they were last told of. Owned by the lane, as what follows. */
     private final Set<String> changed = new LinkedHashSet<>();
 
     private boolean beating;
     private int beats;
+    private boolean areFiguresDue;
+
+    /** Figures after its last word would make the others count this server again. */
+    private boolean hasLeft;
 
     /**
      * Events for {@code system}; {@link #follow} begins them.
@@ -73,8 +82,13 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
     }
 
     void follow() {
-        system.interest().follow(EventInterest::isForEvents, interest);
+        system.interest().follow(interest::isForEvents, interest);
         events.view().accounts().watchLeafNodes(this::leafNodesChanged);
+    }
+
+    /** Subscriptions that {@code sink} makes from now on are no reason for events. */
+    void ignore(MessageSink sink) {
+        interest.ignore(sink);
     }
 
     // ---- clients and leaf nodes ----
@@ -88,12 +102,12 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
 
     @Override
     public void loggedIn(OriginInfo peer) {
-        if (interest.isPresent() && !peer.account().equals(Account.DEFAULT_NAME)) {
+        if (interest.isPresent()) {
             lane.execute(() -> {
                 changed(peer.account());
-                publisher.publish(
+                publishIfHeard(
                         "$SYS.ACCOUNT." + peer.account() + ".CONNECT",
-                        events.write("client_connect", json -> writeClient(json, peer, peer.account(), null)));
+                        () -> events.write("client_connect", json -> writeClient(json, peer, peer.account(), null)));
             });
         }
     }
@@ -109,7 +123,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
     public void closed(OriginInfo peer, PeerTraffic traffic, CloseReason reason) {
         boolean isTurnedAway = reason == CloseReason.AUTHENTICATION_FAILURE;
         String account = peer.account();
-        if (!interest.isPresent() || account.equals(Account.DEFAULT_NAME) && !isTurnedAway) {
+        if (!interest.isPresent()) {
             return;
         }
         Instant stop = events.view().now();
@@ -119,8 +133,9 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
             } else {
                 changed(account);
             }
-            publisher.publish(
-                    "$SYS.ACCOUNT." + account + ".DISCONNECT", disconnect(peer, account, traffic, stop, reason.text()));
+            publishIfHeard(
+                    "$SYS.ACCOUNT." + account + ".DISCONNECT",
+                    () -> disconnect(peer, account, traffic, stop, reason.text()));
         });
     }
 
@@ -137,6 +152,15 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
                 .publish(
                         "$SYS.ACCOUNT.CLIENT.AUTH.ERR",
                         disconnect(peer, account.name(), PeerTraffic.NONE, stop, reason)));
+    }
+
+    /** Servers listen to some events of each other all the time, but not to these, of which there may be thousands in a second. */
+    private void publishIfHeard(String subject, Supplier<byte[]> event) {
+        byte[] bytes = subject.getBytes(StandardCharsets.UTF_8);
+        Matches<Subscription> listeners = system.interest().match(bytes, 0, bytes.length);
+        if (listeners.plainCount() + listeners.groupCount() > 0) {
+            publisher.publish(subject, event.get());
+        }
     }
 
     private static PeerTraffic trafficOf(ClosedClient closed) {
@@ -170,7 +194,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
         writeIfGiven(json, "name", client.name());
         writeIfGiven(json, "lang", client.language());
         writeIfGiven(json, "ver", client.version());
-        if (client.roundTripNanos() > 0) {
+        if (stop != null && client.roundTripNanos() > 0) {
             json.writeNumberProperty("rtt", client.roundTripNanos());
         }
         if (stop != null) {
@@ -205,13 +229,16 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
     // ---- accounts ----
 
     private void leafNodesChanged(Account account) {
-        if (interest.isPresent() && !account.name().equals(Account.DEFAULT_NAME)) {
+        if (interest.isPresent()) {
             lane.execute(() -> changed(account.name()));
         }
     }
 
-    /** Many clients may come at once: an account is reported after a moment, for all of them. */
+    /** Many clients may come at once: an account is reported after a moment, for all of them. The default account never is. */
     private void changed(String account) {
+        if (account.equals(Account.DEFAULT_NAME)) {
+            return;
+        }
         if (changed.isEmpty()) {
             lane.timers().after(GATHERING_NANOS, this::tellOfAccounts);
         }
@@ -259,22 +286,47 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
         if (!beating) {
             return;
         }
-        publisher.publish(ofServer("STATSZ"), figures.statsz());
+        tellFigures();
         beats++;
         if (beats % BEATS_PER_ROUND == 0) {
             events.view().accounts().all().stream()
                     .filter(account ->
-                            account.connections() + account.leafNodes().here() > 0
-                                    && !account.name().equals(Account.DEFAULT_NAME))
+                            account.connections() + account.leafNodes().here() > 0)
                     .forEach(account -> changed(account.name()));
         }
         lane.timers().after(BEAT_NANOS, this::beat);
+    }
+
+    /** Another server may not know this one yet. Many may come at once: the figures leave after a moment, for all of them. Any thread. */
+    void tellFiguresSoon() {
+        lane.execute(() -> {
+            if (!areFiguresDue) {
+                areFiguresDue = true;
+                lane.timers().after(FIRST_BEAT_NANOS, () -> {
+                    areFiguresDue = false;
+                    tellFigures();
+                });
+            }
+        });
+    }
+
+    /** By the worker, as the events of accounts: nats-server complains of a server whose events are not in the order of their numbers. */
+    private void tellFigures() {
+        worker.execute(() -> {
+            byte[] event = figures.statsz();
+            lane.execute(() -> {
+                if (!hasLeft) {
+                    publisher.publish(ofServer("STATSZ"), event);
+                }
+            });
+        });
     }
 
     /** The server is about to leave; returns once the event is on its way. */
     void leaving(String how) {
         if (interest.isPresent()) {
             lane.ask(() -> {
+                        hasLeft |= how.equals("SHUTDOWN");
                         publisher.publish(ofServer(how), events.writeServer());
                         lane.endBatch(); // its connections may be closed right after
                         return true;

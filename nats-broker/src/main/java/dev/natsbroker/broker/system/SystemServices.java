@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jwt.AccountRegistry;
 import dev.natsbroker.broker.jwt.KeptAccounts;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.LaneIntake;
+import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.Pages;
@@ -76,6 +77,7 @@ public final class SystemServices {
     private final ServerLog log;
     private final SystemAnswers answers;
     private final TraceReporter traces;
+    private final KnownServers servers;
     private final Administration administration;
     private final List<String> aboutClaims;
     private final @Nullable SystemEvents events;
@@ -103,14 +105,15 @@ public final class SystemServices {
         ServerIdentity server = new ServerIdentity(view);
         this.traces = new TraceReporter(view, server, ways, log);
         EventWriter writer = new EventWriter(view, server, ids);
-        ServerFigures figures = new ServerFigures(view, writer, pages);
+        this.servers = new KnownServers(view, ways.lane());
+        ServerFigures figures = new ServerFigures(view, writer, pages, servers);
         AccountRegistry accounts = administration.accounts();
         this.aboutClaims = accounts == null ? List.of() : accounts.requests();
         this.answers = new SystemAnswers(
                 view,
                 server,
                 figures,
-                new ServerCommands(view.clients(), administration.reload()),
+                new ServerCommands(view, administration.reload()),
                 pages,
                 accounts == null
                         ? null
@@ -136,10 +139,8 @@ public final class SystemServices {
             events.follow();
         }
         Account system = view.accounts().systemAccount();
-        if (system != null && view.options().cluster().enabled()) {
-            PeerAccounts peers = new PeerAccounts(
-                    view.accounts(), view.serverId(), view.clients().clock());
-            peers.follow(system, ways.intake().sinkOf(peers));
+        if (system != null && events != null && view.options().hasOtherServers()) {
+            followOthers(system, events);
         }
         ResolverOptions resolver = view.options().authorization().operator().resolver();
         if (system != null
@@ -148,6 +149,17 @@ public final class SystemServices {
                 && administration.accounts() instanceof KeptAccounts kept) {
             new ClaimsSync(view, system, kept, administration.operators(), ways, log).start(resolver.interval());
         }
+    }
+
+    private void followOthers(Account system, SystemEvents own) {
+        PeerAccounts peers = new PeerAccounts(
+                view.accounts(), view.serverId(), view.clients().clock());
+        if (view.options().cluster().enabled()) {
+            peers.follow(system, ways.intake().sinkOf(peers));
+        }
+        MessageSink sink = ways.intake().sinkOf(servers);
+        own.ignore(sink);
+        servers.follow(system, sink, own::tellFiguresSoon, peers::forget);
     }
 
     /** Serves the accounts that there are now, and no others. Called by one thread at a time. */
@@ -217,6 +229,11 @@ public final class SystemServices {
         if (subscribers != null && SubscriberSurveys.isFor(request)) {
             subscribers.answer(request, payloads -> sender.finish(request, Encoding.NONE.headers(), payloads));
             return;
+        }
+        if (events != null
+                && request.reply().length == 0
+                && request.subject().equals(SystemRequest.PREFIX + "SERVER.PING")) {
+            events.tellFiguresSoon(); // so the meta leader of nats-servers asks who is there
         }
         ways.worker().execute(() -> {
             Encoding encoding = request.isForPage() ? request.encoding() : Encoding.NONE;

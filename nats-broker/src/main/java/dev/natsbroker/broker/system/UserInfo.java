@@ -1,60 +1,79 @@
 package dev.natsbroker.broker.system;
 
 import dev.natsbroker.broker.auth.Permissions;
-import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.config.ResponseOptions;
 import dev.natsbroker.broker.config.SubjectRules;
-import dev.natsbroker.broker.json.OmitEmpty;
+import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.message.OriginInfo;
-import dev.natsbroker.broker.message.SignedUser;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
-/** What a client learns of itself: its user, its account, and what it may do there. */
-record UserInfo(
-        String user,
-        String account,
-        String accountName,
-        @OmitEmpty @Nullable String userName,
-        @OmitEmpty @Nullable Granted permissions,
-        @OmitEmpty long expires) {
-    /** What the user may do; both directions are always named. */
-    record Granted(
-            Rules publish,
-            Rules subscribe,
-            @OmitEmpty @Nullable Responses responses) {}
+/**
+ * What a client learns of itself: its user, its account, and what it may do there. Client libraries wait a second for it, also when the server
+ * has just started, so it is written without the JSON mapper.
+ *
+ * @param permissions null without restrictions
+ * @param leftNanos how long the client may stay; 0 for ever
+ */
+record UserInfo(OriginInfo client, @Nullable Permissions permissions, long leftNanos) {
+    /** The whole answer of {@code server}. */
+    byte[] encode(ServerIdentity server) {
+        return GoJson.streamed(json -> {
+            json.writeStartObject();
+            json.writeName("server");
+            server.writeTo(json);
+            json.writeObjectPropertyStart("data");
+            writeMembers(json);
+            json.writeEndObject();
+            json.writeEndObject();
+        });
+    }
 
-    record Rules(@OmitEmpty List<String> allow, @OmitEmpty List<String> deny) {
-        static Rules of(SubjectRules rules) {
-            return new Rules(Objects.requireNonNullElse(rules.allow(), List.of()), rules.deny());
+    private void writeMembers(JsonGenerator json) {
+        json.writeStringProperty("user", Objects.requireNonNullElse(client.user(), ""));
+        json.writeStringProperty("account", client.account());
+        json.writeStringProperty("account_name", client.accountName());
+        String name = client.signed() == null ? null : client.signed().name();
+        if (name != null && !name.isEmpty()) {
+            json.writeStringProperty("user_name", name);
+        }
+        if (permissions != null) {
+            writePermissions(json, permissions);
+        }
+        if (leftNanos != 0) {
+            json.writeNumberProperty("expires", leftNanos);
         }
     }
 
-    /** @param ttl how long requests may be answered, in nanoseconds */
-    record Responses(int max, long ttl) {}
-
-    /** @param leftNanos how long the client may stay; 0 for ever */
-    static UserInfo of(OriginInfo client, @Nullable Permissions permissions, long leftNanos) {
-        SignedUser signed = client.signed();
-        return new UserInfo(
-                Objects.requireNonNullElse(client.user(), ""),
-                client.account(),
-                client.accountName(),
-                signed == null ? null : signed.name(),
-                permissions == null ? null : granted(permissions),
-                leftNanos);
+    /** Both directions are always named. */
+    private static void writePermissions(JsonGenerator json, Permissions granted) {
+        json.writeObjectPropertyStart("permissions");
+        writeRules(json, "publish", granted.options().publish());
+        writeRules(json, "subscribe", granted.options().subscribe());
+        ResponseOptions responses = granted.responses();
+        if (responses != null) {
+            json.writeObjectPropertyStart("responses");
+            json.writeNumberProperty("max", responses.maxMessages());
+            json.writeNumberProperty("ttl", responses.expires().toNanos());
+            json.writeEndObject();
+        }
+        json.writeEndObject();
     }
 
-    private static Granted granted(Permissions permissions) {
-        PermissionOptions options = permissions.options();
-        ResponseOptions responses = permissions.responses();
-        return new Granted(
-                Rules.of(options.publish()),
-                Rules.of(options.subscribe()),
-                responses == null
-                        ? null
-                        : new Responses(
-                                responses.maxMessages(), responses.expires().toNanos()));
+    private static void writeRules(JsonGenerator json, String name, SubjectRules rules) {
+        json.writeObjectPropertyStart(name);
+        writeSubjects(json, "allow", Objects.requireNonNullElse(rules.allow(), List.of()));
+        writeSubjects(json, "deny", rules.deny());
+        json.writeEndObject();
+    }
+
+    private static void writeSubjects(JsonGenerator json, String name, List<String> subjects) {
+        if (!subjects.isEmpty()) {
+            json.writeArrayPropertyStart(name);
+            subjects.forEach(json::writeString);
+            json.writeEndArray();
+        }
     }
 }

@@ -99,6 +99,46 @@ class MixedServersTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    void shouldMeasureAServiceTogether(boolean isOursAsked) {
+        String conf = """
+                accounts {
+                  A { users: [{user: a, password: p}], exports: [{service: svc, latency: {sampling: 100%%, subject: lat}}] }
+                  B { users: [{user: b, password: p}], imports: [{service: {account: A, subject: svc}}] }
+                  SYS { users: [{user: s, password: p}] }
+                }
+                system_account: SYS
+                cluster { name: C, listen: "127.0.0.1:-1", routes: [%s] }
+                """;
+        TestServer near = start(isOursAsked, "near", conf.formatted(""));
+        TestServer far = start(!isOursAsked, "far", conf.formatted("\"nats://127.0.0.1:" + near.clusterPort() + '"'));
+        try (RawClient requester = connect(near, "b");
+                RawClient watcher = connect(near, "a");
+                RawClient service = connect(far, "a");
+                RawClient nearOperator = connect(near, "s");
+                RawClient farOperator = connect(far, "s")) {
+            service.send("SUB svc 1\r\n");
+            watcher.send("SUB lat 1\r\n");
+            awaitLink(watcher, service, "there");
+            awaitLink(farOperator, nearOperator, "back");
+
+            requester.send("SUB in 1\r\nPUB svc in 0\r\n\r\n");
+            String line = service.readLine();
+            while (!line.startsWith("MSG svc ")) {
+                line = service.readLine();
+            }
+            service.send("PUB " + line.split(" ", -1)[3] + " 0\r\n\r\n");
+
+            assertThat(watcher.readLine()).startsWith("MSG lat ");
+            assertThat(watcher.readLine()).contains("\"responder\":{", "\"server\":\"far\"");
+        }
+    }
+
+    private static RawClient connect(TestServer server, String user) {
+        return server.connect("\"user\":\"" + user + "\",\"pass\":\"p\"").answeringPings();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
     void shouldFormASuperCluster(boolean isOursFirst) {
         TestServer first = start(isOursFirst, "A", "gateway { name: GA, listen: \"127.0.0.1:-1\" }");
         TestServer second = start(

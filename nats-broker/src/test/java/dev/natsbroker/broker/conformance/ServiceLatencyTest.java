@@ -75,6 +75,26 @@ class ServiceLatencyTest {
     }
 
     @Test
+    void shouldSayThatARequestHasNoReplySubject() {
+        requester.send("PUB all 0\r\n\r\n");
+
+        JsonNode metric = metric();
+        assertThat(metric.path("status").asInt()).isEqualTo(400);
+        assertThat(metric.path("description").asString()).isEqualTo("Bad Request");
+    }
+
+    @Test
+    void shouldKnowTheRoundTripBeforeTheFirstPing() {
+        try (RawClient late = server.open()) {
+            server.advance(Duration.ofMillis(3));
+
+            late.sendConnect("\"user\":\"b\"", "\"pass\":\"b\"").send("PUB all in 0\r\n\r\n");
+
+            assertThat(metric().at("/requestor/rtt").asLong()).isPositive();
+        }
+    }
+
+    @Test
     void shouldSayThatNobodyServes() {
         // when
         requester.send("PUB all in 0\r\n\r\n").expect("HMSG in 1 35 35\r\n");

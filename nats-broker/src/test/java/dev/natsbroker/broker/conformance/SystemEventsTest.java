@@ -70,6 +70,24 @@ class SystemEventsTest {
     }
 
     @Test
+    void shouldTellOfClientsOfTheDefaultAccount() {
+        try (TestServer open = TestServer.start(
+                        "accounts { SYS { users: [ { user: s, password: s } ] } }", "system_account: SYS");
+                JetStreamWire listener =
+                        new JetStreamWire(open, "\"user\":\"s\"", "\"pass\":\"s\"", "\"headers\":true")) {
+            int coming = listener.listen("$SYS.ACCOUNT.$G.CONNECT");
+            int going = listener.listen("$SYS.ACCOUNT.$G.DISCONNECT");
+
+            open.connect("\"name\":\"n\"").expectSilenceUntilPong().close();
+
+            assertThat(listener.next(coming).json().at("/client/name").stringValue())
+                    .isEqualTo("n");
+            assertThat(listener.next(going).json().at("/client/name").stringValue())
+                    .isEqualTo("n");
+        }
+    }
+
+    @Test
     void shouldTellWhoWasTurnedAway() {
         // given
         int refused = operator.listen("$SYS.SERVER.*.CLIENT.AUTH.ERR");

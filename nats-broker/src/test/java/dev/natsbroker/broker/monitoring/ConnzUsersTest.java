@@ -101,10 +101,10 @@ class ConnzUsersTest {
         JsonNode subsz = broker.json("/subsz?subs=1&acc=B");
 
         assertThat(subsz.path("num_subscriptions").asInt()).isEqualTo(OF_SERVER + 1);
-        assertThat(subsz.path("total").asInt()).isEqualTo(1);
+        assertThat(subsz.path("total").asInt()).isEqualTo(OF_SERVER + 1);
         assertThat(subsz.path("subscriptions_list").path(0).path("subject").asString())
                 .isEqualTo("of.b");
-        assertThat(broker.json("/subsz?subs=1").path("total").asInt()).isEqualTo(3);
+        assertThat(broker.json("/subsz?subs=1").findValues("cid")).hasSize(3);
     }
 
     @Test

@@ -29,7 +29,8 @@ class MeasuredRequestsTest {
     private final List<Consumer<Router>> timers = new ArrayList<>();
     private final ServiceResponses responses =
             new ServiceResponses(account, clock, random, (dueNanos, task) -> timers.add(task));
-    private final ServiceLatency latency = new ServiceLatency(account, "lat", 100, "S", clock, random, () -> "id");
+    private final ServiceLatency latency = new ServiceLatency(
+            account, "lat", 100, new RequestInfo("S", () -> null, true), null, clock, random, () -> "id");
 
     @Test
     void shouldKeepOneTimerAndNoRequestThatHasEnded() {

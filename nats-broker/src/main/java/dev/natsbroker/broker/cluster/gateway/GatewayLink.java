@@ -97,6 +97,7 @@ final class GatewayLink implements LinkedSink {
             link.outOfMemory();
             return false;
         }
+        account.traffic().countSent(ConnectionKind.GATEWAY, 1, message.bodyLength(), batch);
         return true;
     }
 

@@ -394,6 +394,6 @@ public final class Gateways {
                         .add(figures);
             }
         }
-        return new GatewayFigures(outbound, accepted);
+        return new GatewayFigures(outbound, accepted, known());
     }
 }

@@ -10,6 +10,7 @@ import dev.natsbroker.broker.cluster.PeerFigures;
 import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.link.Staging;
 import dev.natsbroker.broker.message.ConnectionKind;
+import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
@@ -181,6 +182,8 @@ final class InboundGateway extends Gateway {
         if (receivers == null) {
             return;
         }
+        DeliveryBatch batch = connection().loop().router().batch();
+        receivers.account().traffic().countReceived(ConnectionKind.GATEWAY, 1, received.size(), batch);
         Message message = received.message();
         source.hidesReply(message.hasReply()
                 && GatewayReplies.hide(message, receivers.account(), gateways().replies()));

@@ -86,6 +86,12 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
     }
 
     @Override
+    @Nullable
+    UserIdentity user() {
+        return authentication.identity();
+    }
+
+    @Override
     int maxSubscriptions() {
         return maxSubscriptions;
     }

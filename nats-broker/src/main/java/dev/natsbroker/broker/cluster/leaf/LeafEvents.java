@@ -46,7 +46,11 @@ final class LeafEvents {
 
     void ended(CloseReason reason) {
         if (origin != null) {
-            nodes.watcher().closed(origin, figures(PeerInfo.empty()).traffic(), reason);
+            nodes.watcher()
+                    .closed(
+                            origin.withRoundTrip(connection.rttNanos()),
+                            figures(PeerInfo.empty()).traffic(),
+                            reason);
         }
     }
 

@@ -180,6 +180,7 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
             link.outOfMemory();
             return false;
         }
+        peer.account().traffic().countSent(ConnectionKind.LEAF, 1, message.bodyLength(), batch);
         return true;
     }
 
@@ -211,6 +212,7 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
     // ---- from there to here ----
 
     void receive(PeerMessage received, Router router) {
+        peer.account().traffic().countReceived(ConnectionKind.LEAF, 1, received.size(), router.batch());
         Message message = received.message();
         MappedReplies.unmapReply(message, peer.account(), replies == null ? GatewayReplies.Listener.NONE : replies);
         if (!peer.rules().mayAnswer(message)) {

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.cluster.leaf;
 
+import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.cluster.Announcer;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerInfo;
@@ -248,7 +249,7 @@ abstract class LeafNode implements PeerSession {
         if (established != null) {
             established.end();
         }
-        nodes.ended(this);
+        nodes.ended(this, reason);
     }
 
     // ---- what others ask; any thread ----
@@ -282,6 +283,14 @@ abstract class LeafNode implements PeerSession {
                 peer.name(),
                 peer.account().name(),
                 peer.isHub(),
-                peer.isIsolated());
+                peer.isIsolated(),
+                peer.info().text("version"),
+                user());
+    }
+
+    /** As whom the other server has logged in here; null if this one has connected. */
+    @Nullable
+    UserIdentity user() {
+        return null;
     }
 }

@@ -22,8 +22,10 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -48,6 +50,7 @@ public final class LeafNodes {
     private static final String CHARACTERS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
     private static final int NONCE_LENGTH = 15;
     private static final int LOOP_ID_LENGTH = 22;
+    private static final int CLOSED_MAX = 1_000;
 
     private final PeerHost host;
     private final Accounts accounts;
@@ -57,6 +60,7 @@ public final class LeafNodes {
     private final LeafSettings settings;
     private volatile @Nullable TlsSetup tls;
     private final List<LeafNode> open = new CopyOnWriteArrayList<>();
+    private final Queue<ClosedLeafNode> closed = new LinkedBlockingQueue<>(CLOSED_MAX);
     private final Map<Account, String> loopDetection = new ConcurrentHashMap<>();
     private volatile List<LeafRemote> remotes = List.of();
     private volatile List<String> urls = List.of();
@@ -292,15 +296,27 @@ public final class LeafNodes {
         return one != null && one.isSameAs(other);
     }
 
-    void ended(LeafNode node) {
+    void ended(LeafNode node, CloseReason reason) {
         LeafPeer peer = node.peer();
         if (open.remove(node) && peer != null) {
+            remember(new ClosedLeafNode(Objects.requireNonNull(node.figures(false)), reason, clock().now()));
             peer.account().leafNodes().remove();
             accounts.leafNodesChanged(peer.account());
         }
         if (node instanceof SolicitedLeafNode solicited && !isStopped) {
             owner.run(() -> solicited.remote().connected(false));
         }
+    }
+
+    private void remember(ClosedLeafNode ended) {
+        while (!closed.offer(ended)) {
+            closed.poll();
+        }
+    }
+
+    /** The connections that have ended last, oldest first. Any thread. */
+    public List<ClosedLeafNode> closed() {
+        return List.copyOf(closed);
     }
 
     Dialer dialer(LeafRemote remote) {

@@ -364,7 +364,9 @@ final class Route implements PeerSession {
                 connection.figures(said, count, subscriptions),
                 request != null,
                 request != null && request.isConfigured(),
-                slot.account());
+                slot.account(),
+                said.rules("import"),
+                said.rules("export"));
     }
 
     boolean isClosing() {

@@ -126,6 +126,7 @@ final class RouteAccount implements LinkedSink, Announcer.Writer {
             link.outOfMemory();
             return false;
         }
+        account.traffic().countSent(ConnectionKind.ROUTE, 1, message.bodyLength(), batch);
         return true;
     }
 
@@ -164,6 +165,7 @@ final class RouteAccount implements LinkedSink, Announcer.Writer {
     // ---- from there to here ----
 
     void receive(PeerMessage message, Router router) {
+        account.traffic().countReceived(ConnectionKind.ROUTE, 1, message.size(), router.batch());
         if (message.hasOrigin()) {
             if (!message.isOfOrigin(source.origin())) {
                 source.origin(message.origin());

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.monitoring.pages;
 
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.monitoring.BrokerView;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -27,6 +28,11 @@ record AccountClaims(JsonNode claims) {
                 token.isEmpty()
                         ? MissingNode.getInstance()
                         : GoJson.tree(Base64.getUrlDecoder().decode(token.split("\\.", -1)[1])));
+    }
+
+    /** The name that people have for an account: that in its JWT, if it has one. */
+    static String nameOf(String account, BrokerView view) {
+        return of(view.accountToken(account)).nameOr(account);
     }
 
     @Nullable

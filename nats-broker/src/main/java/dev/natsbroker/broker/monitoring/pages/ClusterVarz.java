@@ -6,6 +6,7 @@ import dev.natsbroker.broker.config.WriteTimeoutPolicy;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.ServersView;
+import dev.natsbroker.broker.monitoring.ShownCluster;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,7 +44,8 @@ record ClusterVarz(
         InetSocketAddress address = servers == null ? null : servers.clusterAddress();
         String name = servers == null ? null : servers.clusterName();
         if (name == null || address == null) {
-            return Map.of();
+            String ofGateway = view.options().gateway().enabled() ? ShownCluster.of(view) : null;
+            return ofGateway == null ? Map.of() : Map.of("name", ofGateway);
         }
         ClusterOptions options = view.options().cluster();
         TlsOptions tls = options.tls();

@@ -39,7 +39,7 @@ record Connz(
             @OmitEmpty @Nullable ProxyKey proxy) {}
 
     /** Where it comes from. */
-    record Origin(long cid, String kind, String type, String ip, int port) {}
+    record Origin(long cid, String kind, @OmitEmpty String type, String ip, int port) {}
 
     /**
      * Since when it lives, or from when to when it did.

@@ -13,7 +13,7 @@ import java.util.Locale;
  * @param cid the only connection that is asked for, 0 for all
  * @param user only connections of this user; empty for all
  * @param account only connections of this account; empty for all
- * @param subject only connections with a subscription that a message to this subject reaches; empty for all
+ * @param subject only connections with a subscription that overlaps this subject; empty for all
  */
 public record ConnzOptions(
         ConnzSort sort,
@@ -70,7 +70,7 @@ public record ConnzOptions(
         if (sort.forClosedOnly() && state != State.CLOSED) {
             throw new BadQueryException("sort by " + sort.label() + " only valid on closed connections");
         }
-        String subject = query.text("filter_subject");
+        String subject = query.text("filter_subject").equals(">") ? "" : query.text("filter_subject");
         if (!subject.isEmpty() && query.text("acc").isEmpty()) {
             throw new BadQueryException("filter by subject only valid with account filtering");
         }

@@ -1,15 +1,16 @@
 package dev.natsbroker.broker.monitoring.pages;
 
 import dev.natsbroker.broker.account.Account;
-import dev.natsbroker.broker.connection.ClientConnection;
+import dev.natsbroker.broker.cluster.leaf.ClosedLeafNode;
+import dev.natsbroker.broker.cluster.leaf.LeafFigures;
 import dev.natsbroker.broker.connection.ClientSnapshot;
 import dev.natsbroker.broker.connection.ClientSnapshot.SubscriptionSnapshot;
-import dev.natsbroker.broker.connection.ClosedClient;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.SignedUser;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.Paging;
 import dev.natsbroker.broker.monitoring.Query;
+import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.runtime.Durations;
 import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.transport.NamelessCertificates;
@@ -22,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Collects {@link Connz} from a running broker. Thread-safe. */
@@ -61,25 +63,28 @@ public final class ConnzSource {
     private List<ConnzRow> open(ConnzOptions options) {
         boolean withSubscriptions = options.subscriptions() != Query.Subscriptions.NONE
                 || !options.subject().isEmpty();
-        List<ConnzRow> rows = new ArrayList<>();
-        for (ClientConnection client : view.clients().open()) {
-            ClientSnapshot snapshot = client.snapshot(withSubscriptions);
-            if (isOfAccount(snapshot, options) && isReached(snapshot, options)) {
-                rows.add(ConnzRow.open(snapshot));
-            }
-        }
-        return rows;
+        ServersView servers = view.servers();
+        List<LeafFigures> leafNodes = servers == null ? List.of() : servers.leafNodes(withSubscriptions);
+        return wanted(
+                view.clients().open().stream().map(client -> ConnzRow.open(client.snapshot(withSubscriptions))),
+                leafNodes.stream().map(ConnzRow::open),
+                options);
     }
 
     /** The remembered closed connections of the account. */
     private List<ConnzRow> closed(ConnzOptions options) {
-        List<ConnzRow> rows = new ArrayList<>();
-        for (ClosedClient closed : view.clients().closed()) {
-            if (isOfAccount(closed.client(), options) && isReached(closed.client(), options)) {
-                rows.add(ConnzRow.closed(closed));
-            }
-        }
-        return rows;
+        ServersView servers = view.servers();
+        List<ClosedLeafNode> leafNodes = servers == null ? List.of() : servers.closedLeafNodes();
+        return wanted(
+                view.clients().closed().stream().map(ConnzRow::closed),
+                leafNodes.stream().map(ConnzRow::closed),
+                options);
+    }
+
+    private static List<ConnzRow> wanted(Stream<ConnzRow> clients, Stream<ConnzRow> leafNodes, ConnzOptions options) {
+        return Stream.concat(clients, leafNodes)
+                .filter(row -> isOfAccount(row.client(), options) && isReached(row.client(), options))
+                .toList();
     }
 
     private static boolean isOfAccount(ClientSnapshot client, ConnzOptions options) {
@@ -89,7 +94,7 @@ public final class ConnzSource {
     private static boolean isReached(ClientSnapshot client, ConnzOptions options) {
         return options.subject().isEmpty()
                 || client.subscriptionList().stream()
-                        .anyMatch(subscription -> Subjects.matches(subscription.subject(), options.subject()));
+                        .anyMatch(subscription -> Subjects.collides(subscription.subject(), options.subject()));
     }
 
     /** One connection by its number, where an open one goes before a closed one, or all of a user. */
@@ -119,7 +124,7 @@ public final class ConnzSource {
         List<SubscriptionSnapshot> subscriptions = client.subscriptionList();
         SignedUser signed = options.auth() ? client.signed() : null;
         return new Connz.Connection(
-                origin(row.traffic()),
+                origin(row),
                 life(row, now),
                 use(client),
                 new Connz.Client(client.name(), client.lang(), client.version()),
@@ -131,9 +136,7 @@ public final class ConnzSource {
                                 .toList()
                         : List.of(),
                 options.subscriptions() == Query.Subscriptions.DETAIL
-                        ? subscriptions.stream()
-                                .map(SubscriptionDetail::ofConnection)
-                                .toList()
+                        ? subscriptions.stream().map(row::detail).toList()
                         : List.of(),
                 signed == null ? null : signed.jwt(),
                 signed == null ? null : signed.issuerKey(),
@@ -148,8 +151,11 @@ public final class ConnzSource {
         return row.stop() != null && account.equals(Account.DEFAULT_NAME) ? null : account;
     }
 
-    private static Connz.Origin origin(ClientSnapshot.Traffic traffic) {
-        return new Connz.Origin(traffic.id(), "Client", traffic.typeName(), traffic.ip(), traffic.port());
+    private static Connz.Origin origin(ConnzRow row) {
+        ClientSnapshot.Traffic traffic = row.traffic();
+        return row.isLeafNode()
+                ? new Connz.Origin(traffic.id(), "Leafnode", "", traffic.ip(), traffic.port())
+                : new Connz.Origin(traffic.id(), "Client", traffic.typeName(), traffic.ip(), traffic.port());
     }
 
     private static Connz.Life life(ConnzRow row, Instant now) {
@@ -190,7 +196,7 @@ public final class ConnzSource {
         return new Connz.User(client.user(), isDefault ? null : client.account());
     }
 
-    private static Connz.@Nullable Tls tls(@Nullable TlsInfo tls, boolean withCertificates) {
+    static Connz.@Nullable Tls tls(@Nullable TlsInfo tls, boolean withCertificates) {
         if (tls == null) {
             return null;
         }

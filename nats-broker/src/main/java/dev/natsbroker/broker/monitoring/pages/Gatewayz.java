@@ -1,9 +1,11 @@
 package dev.natsbroker.broker.monitoring.pages;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.natsbroker.broker.json.OmitEmpty;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The page {@code /gatewayz}: the connections to other clusters.
@@ -21,8 +23,24 @@ record Gatewayz(
         Map<String, Remote> outboundGateways,
         Map<String, List<Remote>> inboundGateways) {
 
-    /** @param configured whether the configuration of this server names the cluster */
-    record Remote(boolean configured, Connection connection) {}
+    /** @param configured whether this server has connected because its configuration names the cluster */
+    record Remote(
+            boolean configured,
+            Connection connection,
+            @OmitEmpty List<Interest> accounts) {}
+
+    /**
+     * What the other cluster wants of an account.
+     *
+     * @param interestMode always that in which a cluster gets only the subjects that it names
+     */
+    record Interest(
+            String name,
+            String interestMode,
+            @OmitEmpty int numSubs,
+            @OmitEmpty long numQueueSubs,
+            @OmitEmpty List<String> subscriptionsList,
+            @OmitEmpty List<SubscriptionDetail> subscriptionsListDetail) {}
 
     /** @param name the public key of the other server */
     record Connection(
@@ -42,5 +60,5 @@ record Gatewayz(
             long outBytes,
             int subscriptions,
             String name,
-            @OmitEmpty List<String> subscriptionsList) {}
+            @JsonUnwrapped Connz.@Nullable Tls tls) {}
 }

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.monitoring.pages;
 
+import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.cluster.PeerFigures;
 import dev.natsbroker.broker.cluster.PeerSubscription;
 import dev.natsbroker.broker.cluster.PeerTraffic;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Collects {@link Gatewayz} from a running broker. Thread-safe. */
 final class GatewayzSource {
@@ -27,27 +29,25 @@ final class GatewayzSource {
     }
 
     Page read(Query query) {
-        boolean withSubscriptions = query.subscriptions() != Query.Subscriptions.NONE;
-        query.flag("accs");
+        Query.Subscriptions subscriptions = query.subscriptions();
+        List<String> accounts = accounts(query.flag("accs"), query.text("acc_name"));
         String wanted = query.text("gw_name");
         Instant now = view.now();
         ServersView servers = view.servers();
-        GatewayFigures figures = servers == null ? GatewayFigures.NONE : servers.gateways(withSubscriptions);
+        GatewayFigures figures = servers == null ? GatewayFigures.NONE : servers.gateways(!accounts.isEmpty());
         Map<String, Gatewayz.Remote> outbound = new TreeMap<>();
         figures.outbound().forEach((name, gateway) -> {
             if (wanted.isEmpty() || wanted.equals(name)) {
-                outbound.put(name, new Gatewayz.Remote(gateway.isConfigured(), connection(gateway.connection(), now)));
+                outbound.put(name, remote(gateway.isConfigured(), gateway.connection(), accounts, subscriptions, now));
             }
         });
         Map<String, List<Gatewayz.Remote>> inbound = new TreeMap<>();
         figures.inbound().forEach((name, connections) -> {
             if (wanted.isEmpty() || wanted.equals(name)) {
-                boolean isConfigured = view.options().gateway().remotes().stream()
-                        .anyMatch(remote -> remote.name().equals(name));
                 inbound.put(
                         name,
                         connections.stream()
-                                .map(each -> new Gatewayz.Remote(isConfigured, connection(each, now)))
+                                .map(each -> remote(false, each, accounts, subscriptions, now))
                                 .toList());
             }
         });
@@ -61,6 +61,44 @@ final class GatewayzSource {
                 address == null ? 0 : address.getPort(),
                 outbound,
                 inbound));
+    }
+
+    /** The names of the accounts that are asked for. */
+    private List<String> accounts(boolean all, String only) {
+        return view.accounts().all().stream()
+                .map(Account::name)
+                .filter(name -> only.isEmpty() ? all : only.equals(name))
+                .sorted()
+                .toList();
+    }
+
+    private static Gatewayz.Remote remote(
+            boolean isConfigured, PeerFigures peer, List<String> accounts, Query.Subscriptions wanted, Instant now) {
+        Map<String, List<PeerSubscription>> byAccount =
+                peer.subscriptions().stream().collect(Collectors.groupingBy(PeerSubscription::account));
+        return new Gatewayz.Remote(
+                isConfigured,
+                connection(peer, now),
+                accounts.stream()
+                        .map(name -> interest(name, byAccount.getOrDefault(name, List.of()), wanted, peer.id()))
+                        .toList());
+    }
+
+    private static Gatewayz.Interest interest(
+            String account, List<PeerSubscription> subscriptions, Query.Subscriptions wanted, long cid) {
+        return new Gatewayz.Interest(
+                account,
+                "Interest-Only",
+                subscriptions.size(),
+                subscriptions.stream().filter(each -> each.queue() != null).count(),
+                wanted == Query.Subscriptions.SUBJECTS
+                        ? subscriptions.stream().map(PeerSubscription::subject).toList()
+                        : List.of(),
+                wanted == Query.Subscriptions.DETAIL
+                        ? subscriptions.stream()
+                                .map(each -> SubscriptionDetail.ofPeer(each, "", cid))
+                                .toList()
+                        : List.of());
     }
 
     private static Gatewayz.Connection connection(PeerFigures peer, Instant now) {
@@ -82,7 +120,7 @@ final class GatewayzSource {
                 traffic.outBytes(),
                 peer.subscriptionCount(),
                 peer.serverId(),
-                peer.subscriptions().stream().map(PeerSubscription::subject).toList());
+                ConnzSource.tls(peer.tls(), false));
     }
 
     private static String uptime(Instant from, Instant now) {

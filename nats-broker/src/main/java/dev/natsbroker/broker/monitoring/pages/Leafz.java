@@ -3,6 +3,7 @@ package dev.natsbroker.broker.monitoring.pages;
 import dev.natsbroker.broker.json.OmitEmpty;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The page {@code /leafz}: the leaf node connections. */
 record Leafz(String serverId, Instant now, int leafnodes, List<Connection> leafs) {
@@ -28,5 +29,6 @@ record Leafz(String serverId, Instant now, int leafnodes, List<Connection> leafs
             long outBytes,
             int subscriptions,
             @OmitEmpty List<String> subscriptionsList,
-            String compression) {}
+            String compression,
+            @OmitEmpty @Nullable ProxyKey proxy) {}
 }

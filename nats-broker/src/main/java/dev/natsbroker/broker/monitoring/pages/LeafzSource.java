@@ -34,6 +34,7 @@ final class LeafzSource {
     private static Leafz.Connection connection(LeafFigures leaf) {
         PeerFigures peer = leaf.connection();
         PeerTraffic traffic = peer.traffic();
+        String proxy = leaf.user() == null ? null : leaf.user().proxy();
         return new Leafz.Connection(
                 peer.id(),
                 leaf.name(),
@@ -49,6 +50,7 @@ final class LeafzSource {
                 traffic.outBytes(),
                 peer.subscriptionCount(),
                 peer.subscriptions().stream().map(PeerSubscription::subject).toList(),
-                "off");
+                "off",
+                proxy == null ? null : new ProxyKey(proxy));
     }
 }

@@ -10,6 +10,7 @@ import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.ServersView;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,9 +39,10 @@ final class LinksVarz {
             @OmitEmpty boolean tlsVerify,
             @OmitEmpty @Nullable String advertise,
             @OmitEmpty List<RemoteGateway> gateways,
-            @OmitEmpty boolean rejectUnknown) {}
+            @OmitEmpty boolean rejectUnknown,
+            @OmitEmpty @Nullable Instant tlsCertNotAfter) {}
 
-    private record RemoteGateway(String name, double tlsTimeout, List<String> urls) {}
+    private record RemoteGateway(String name, @OmitEmpty double tlsTimeout, List<String> urls) {}
 
     /**
      * Leaf nodes.
@@ -55,10 +57,13 @@ final class LinksVarz {
             @OmitEmpty double tlsTimeout,
             @OmitEmpty boolean tlsRequired,
             @OmitEmpty boolean tlsVerify,
-            @OmitEmpty List<RemoteLeaf> remotes) {}
+            @OmitEmpty List<RemoteLeaf> remotes,
+            @OmitEmpty boolean tlsOcspPeerVerify,
+            @OmitEmpty @Nullable Instant tlsCertNotAfter) {}
 
     private record RemoteLeaf(
             String localAccount,
+            @OmitEmpty double tlsTimeout,
             List<String> urls,
             @OmitEmpty @Nullable Denied deny) {}
 
@@ -66,12 +71,13 @@ final class LinksVarz {
             @OmitEmpty List<String> exports, @OmitEmpty List<String> imports) {}
 
     /** The super-cluster of a broker; an empty object without one. */
-    static Object gateway(BrokerView view) {
+    static Object gateway(BrokerView view, CertificateExpiry certificate) {
         ServersView servers = view.servers();
         InetSocketAddress address = servers == null ? null : servers.gatewayAddress();
-        if (address == null) {
+        if (servers == null || address == null) {
             return Map.of();
         }
+        Map<String, List<String>> known = servers.gateways(false).addresses();
         GatewayOptions options = view.options().gateway();
         TlsOptions tls = options.tls();
         return new Gateway(
@@ -84,13 +90,17 @@ final class LinksVarz {
                 tls != null,
                 options.advertise(),
                 options.remotes().stream()
-                        .map(remote -> new RemoteGateway(remote.name(), tlsSeconds(tls), addresses(remote.urls())))
+                        .map(remote -> new RemoteGateway(
+                                remote.name(),
+                                tls == null ? 0 : tlsSeconds(tls),
+                                known.getOrDefault(remote.name(), addresses(remote.urls()))))
                         .toList(),
-                options.rejectsUnknown());
+                options.rejectsUnknown(),
+                certificate.of(tls));
     }
 
     /** The leaf nodes of a broker; an empty object without any. */
-    static Object leaf(BrokerView view) {
+    static Object leaf(BrokerView view, CertificateExpiry certificate) {
         LeafNodeOptions options = view.options().leafNodes();
         ServersView servers = view.servers();
         if (servers == null || !options.enabled()) {
@@ -105,13 +115,16 @@ final class LinksVarz {
                 address == null ? 0 : tlsSeconds(tls),
                 tls != null,
                 tls != null && tls.verify(),
-                options.remotes().stream().map(LinksVarz::remote).toList());
+                options.remotes().stream().map(LinksVarz::remote).toList(),
+                tls != null && tls.ocspPeer() != null,
+                certificate.of(tls));
     }
 
     private static RemoteLeaf remote(LeafRemoteOptions remote) {
         boolean isFree = remote.denyExports().isEmpty() && remote.denyImports().isEmpty();
         return new RemoteLeaf(
                 Objects.requireNonNullElse(remote.account(), "$G"),
+                remote.tls() == null ? 0 : tlsSeconds(remote.tls()),
                 addresses(remote.urls()),
                 isFree ? null : new Denied(remote.denyExports(), remote.denyImports()));
     }

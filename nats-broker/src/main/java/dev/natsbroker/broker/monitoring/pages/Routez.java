@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.monitoring.pages;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.natsbroker.broker.json.OmitEmpty;
 import java.time.Instant;
@@ -17,11 +18,9 @@ record Routez(
         String serverName,
         Instant now,
 
-        @com.fasterxml.jackson.annotation.JsonProperty("import") @OmitEmpty @Nullable
-        Rules imported,
+        @JsonProperty("import") @OmitEmpty @Nullable Rules imported,
 
-        @com.fasterxml.jackson.annotation.JsonProperty("export") @OmitEmpty @Nullable
-        Rules exported,
+        @JsonProperty("export") @OmitEmpty @Nullable Rules exported,
 
         int numRoutes,
         List<Connection> routes) {
@@ -33,6 +32,8 @@ record Routez(
     record Connection(
             @JsonUnwrapped Peer peer,
             @JsonUnwrapped Life life,
+            @JsonProperty("import") @OmitEmpty @Nullable Rules imported,
+            @JsonProperty("export") @OmitEmpty @Nullable Rules exported,
             @JsonUnwrapped Use use,
             @OmitEmpty List<String> subscriptionsList,
             @OmitEmpty List<SubscriptionDetail> subscriptionsListDetail,

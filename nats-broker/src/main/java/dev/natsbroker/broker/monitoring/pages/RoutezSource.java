@@ -70,6 +70,8 @@ final class RoutezSource {
                         peer.rttNanos() == 0 ? "" : Durations.text(peer.rttNanos()),
                         uptime(peer.start(), now),
                         uptime(peer.lastActivity(), now)),
+                rules(route.imports()),
+                rules(route.exports()),
                 new Routez.Use(
                         peer.pendingBytes(),
                         traffic.inMessages(),
@@ -84,7 +86,8 @@ final class RoutezSource {
                                 .toList(),
                 isDetailed
                         ? peer.subscriptions().stream()
-                                .map(each -> SubscriptionDetail.ofPeer(each, route.account() == null, peer.id()))
+                                .map(each -> SubscriptionDetail.ofPeer(
+                                        each, route.account() == null ? "R " + each.account() + " " : "R ", peer.id()))
                                 .toList()
                         : List.of(),
                 route.account(),

@@ -1,16 +1,20 @@
 package dev.natsbroker.broker.monitoring.pages;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.natsbroker.broker.cluster.PeerSubscription;
 import dev.natsbroker.broker.connection.ClientSnapshot.SubscriptionSnapshot;
 import dev.natsbroker.broker.json.OmitEmpty;
+import dev.natsbroker.broker.message.Subscription;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A subscription as {@code subs=detail} shows it.
  *
  * @param account left out where the connection tells it
- * @param msgs delivered since SUB
+ * @param msgs delivered since SUB; counted for clients only
  * @param max messages after which it ends
+ * @param cid left out for the server's own
  */
 record SubscriptionDetail(
         @OmitEmpty @Nullable String account,
@@ -18,39 +22,52 @@ record SubscriptionDetail(
         String subject,
         @OmitEmpty @Nullable String qgroup,
         String sid,
-        long msgs,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long msgs,
         @OmitEmpty long max,
-        long cid) {
+        @OmitEmpty long cid) {
 
-    static SubscriptionDetail ofConnection(SubscriptionSnapshot subscription) {
-        return of(null, subscription);
-    }
-
-    static SubscriptionDetail withAccount(SubscriptionSnapshot subscription) {
-        return of(subscription.account(), subscription);
-    }
-
-    /**
-     * A subscription of another server.
-     *
-     * @param isAccountNamed whether the connection carries several accounts
-     */
-    static SubscriptionDetail ofPeer(PeerSubscription subscription, boolean isAccountNamed, long cid) {
-        String queue = subscription.queue();
-        String sid = "R " + (isAccountNamed ? subscription.account() + " " : "") + subscription.subject()
-                + (queue == null ? "" : " " + queue);
-        return new SubscriptionDetail(null, null, subscription.subject(), queue, sid, subscription.messages(), 0, cid);
-    }
-
-    private static SubscriptionDetail of(@Nullable String account, SubscriptionSnapshot subscription) {
+    static SubscriptionDetail ofClient(SubscriptionSnapshot subscription) {
         return new SubscriptionDetail(
-                account,
-                account,
+                null,
+                null,
                 subscription.subject(),
                 subscription.queue(),
                 subscription.sid(),
                 subscription.delivered(),
                 subscription.max(),
                 subscription.cid());
+    }
+
+    static SubscriptionDetail ofServer(Subscription subscription) {
+        byte[] queue = subscription.queue();
+        return new SubscriptionDetail(
+                null,
+                null,
+                text(subscription.subject()),
+                queue == null ? null : text(queue),
+                text(subscription.sid()),
+                null,
+                0,
+                0);
+    }
+
+    private static String text(byte[] bytes) {
+        return new String(bytes, StandardCharsets.UTF_8);
+    }
+
+    /**
+     * A subscription of another server.
+     *
+     * @param sidPrefix what stands before subject and queue group in its name
+     */
+    static SubscriptionDetail ofPeer(PeerSubscription subscription, String sidPrefix, long cid) {
+        String queue = subscription.queue();
+        String sid = sidPrefix + subscription.subject() + (queue == null ? "" : " " + queue);
+        return new SubscriptionDetail(null, null, subscription.subject(), queue, sid, null, 0, cid);
+    }
+
+    /** The same with its account, and the name that people have for that. */
+    SubscriptionDetail in(String name, String tag) {
+        return new SubscriptionDetail(name, tag, subject, qgroup, sid, msgs, max, cid);
     }
 }

@@ -1,8 +1,10 @@
 package dev.natsbroker.broker.monitoring.pages;
 
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.account.ShadowSink;
 import dev.natsbroker.broker.connection.ClientConnection;
-import dev.natsbroker.broker.connection.ClientSnapshot.SubscriptionSnapshot;
+import dev.natsbroker.broker.message.LinkSink;
+import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.monitoring.BadQueryException;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.InterestStats;
@@ -12,7 +14,11 @@ import dev.natsbroker.broker.monitoring.Query;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
 
 /** Collects {@link Subsz} from a running broker. Thread-safe. */
 public final class SubszSource {
@@ -41,9 +47,8 @@ public final class SubszSource {
                     subscriptions, Math.max(0, offset), limit <= 0 ? DEFAULT_LIMIT : limit, query.text("acc"), test);
         }
 
-        private boolean wants(SubscriptionSnapshot subscription) {
-            return isOfAccount(subscription.account())
-                    && (test.isEmpty() || Subjects.matches(subscription.subject(), test));
+        private boolean wants(SubscriptionDetail subscription) {
+            return test.isEmpty() || Subjects.matches(subscription.subject(), test);
         }
 
         private boolean isOfAccount(String name) {
@@ -61,7 +66,7 @@ public final class SubszSource {
         List<Account> accounts = view.accounts().all().stream()
                 .filter(account -> options.isOfAccount(account.name()))
                 .toList();
-        List<SubscriptionDetail> found = options.subscriptions() ? find(options) : List.of();
+        List<SubscriptionDetail> found = options.subscriptions() ? find(options, accounts) : List.of();
         return new Subsz(
                 view.serverId(),
                 view.now(),
@@ -72,15 +77,32 @@ public final class SubszSource {
                 Paging.page(found, options.offset(), options.limit()));
     }
 
-    private List<SubscriptionDetail> find(Options options) {
+    /** In an order that stays, for those who ask page by page: those of clients by connection, then the server's own by account. */
+    private List<SubscriptionDetail> find(Options options, List<Account> accounts) {
         List<SubscriptionDetail> found = new ArrayList<>();
-        for (ClientConnection client : view.clients().open()) {
-            for (SubscriptionSnapshot subscription : client.snapshot(true).subscriptionList()) {
-                if (options.wants(subscription)) {
-                    found.add(SubscriptionDetail.withAccount(subscription));
-                }
+        Map<String, String> tags = new HashMap<>();
+        BiConsumer<String, SubscriptionDetail> add = (account, subscription) -> {
+            if (options.isOfAccount(account) && options.wants(subscription)) {
+                found.add(subscription.in(
+                        account, tags.computeIfAbsent(account, name -> AccountClaims.nameOf(name, view))));
             }
-        }
+        };
+        view.clients().open().stream()
+                .sorted(Comparator.comparingLong(ClientConnection::id))
+                .flatMap(client -> client.snapshot(true).subscriptionList().stream())
+                .forEach(each -> add.accept(each.account(), SubscriptionDetail.ofClient(each)));
+        accounts.stream()
+                .sorted(Comparator.comparing(Account::name))
+                .forEach(account -> account.interest().forEach(each -> {
+                    if (isOfServer(each.sink())) {
+                        add.accept(account.name(), SubscriptionDetail.ofServer(each));
+                    }
+                }));
         return found;
+    }
+
+    /** Streams, consumers, services and imports; not what stands for somebody on another server or in another account. */
+    private static boolean isOfServer(MessageSink sink) {
+        return !(sink instanceof ClientConnection || sink instanceof LinkSink || sink instanceof ShadowSink);
     }
 }

@@ -4,12 +4,14 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.natsbroker.broker.cluster.PeerTraffic;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.monitoring.JetStreamView;
+import dev.natsbroker.broker.monitoring.LostConnections;
 import dev.natsbroker.broker.monitoring.Traffic;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamVarz;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The page {@code /varz}: the server as a whole. The parts exist for the reader of this file only, JSON has all their fields
@@ -33,8 +35,8 @@ record Varz(
         int subscriptions,
         Map<String, Long> httpReqStats,
         @JsonUnwrapped Configuration configuration,
-        ByKind slowConsumerStats,
-        ByKind staleConnectionStats,
+        LostConnections slowConsumerStats,
+        LostConnections staleConnectionStats,
         DiskWaits diskIoWaitStats,
         @OmitEmpty ProxyKey.@Nullable Trusted proxies,
         @OmitEmpty @Nullable Instant tlsCertNotAfter,
@@ -53,7 +55,8 @@ record Varz(
             @OmitEmpty boolean tlsRequired,
             @OmitEmpty boolean tlsVerify,
             @OmitEmpty boolean tlsOcspPeerVerify,
-            @OmitEmpty List<String> connectUrls) {}
+            @OmitEmpty List<String> connectUrls,
+            @OmitEmpty List<String> wsConnectUrls) {}
 
     /**
      * What connections may use and how they are watched.
@@ -140,16 +143,11 @@ record Varz(
             @OmitEmpty List<String> tags,
             @OmitEmpty Map<String, String> metadata,
             Map<String, Boolean> featureFlags,
+            @OmitEmpty List<String> trustedOperatorsJwt,
+            @OmitEmpty List<JsonNode> trustedOperatorsClaim,
             @OmitEmpty @Nullable String systemAccount) {}
 
-    /** A count by kind of connection. */
-    record ByKind(long clients, long routes, long gateways, long leafs) {
-        static ByKind of(long clients, long routes) {
-            return new ByKind(clients, routes, 0, 0);
-        }
-    }
-
-    /** Waits for the disk of JetStream. */
+    /** Waits for a turn at the disk, which nats-server hands out. Here each lane writes by itself, and never waits for one. */
     record DiskWaits(long waiters, long waits, long waitTime, long maxWaitTime) {
         static final DiskWaits NONE = new DiskWaits(0, 0, 0, 0);
     }

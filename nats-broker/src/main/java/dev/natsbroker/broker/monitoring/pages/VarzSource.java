@@ -11,6 +11,7 @@ import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.config.WriteTimeoutPolicy;
 import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.LostConnections;
 import dev.natsbroker.broker.monitoring.ProcessFigures;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.monitoring.Traffic;
@@ -18,6 +19,7 @@ import dev.natsbroker.broker.protocol.ServerInfo;
 import dev.natsbroker.broker.runtime.Durations;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,8 @@ public final class VarzSource {
     private final ProcessFigures process;
     private final CertificateExpiry certificate = new CertificateExpiry();
     private final CertificateExpiry clusterCertificate = new CertificateExpiry();
+    private final CertificateExpiry gatewayCertificate = new CertificateExpiry();
+    private final CertificateExpiry leafCertificate = new CertificateExpiry();
     private final CertificateExpiry webSocketCertificate = new CertificateExpiry();
 
     public VarzSource(BrokerView view, RequestCounts requests, ProcessFigures process) {
@@ -44,6 +48,8 @@ public final class VarzSource {
         BrokerOptions options = view.options();
         Clients clients = view.clients();
         ServersView servers = view.servers();
+        LostConnections slow = LostConnections.slow(view);
+        LostConnections stale = LostConnections.stale(view);
         return new Varz(
                 server(),
                 limits(options),
@@ -52,8 +58,8 @@ public final class VarzSource {
                 Varz.Parts.of(
                         view.jetStream(),
                         ClusterVarz.of(view, clusterCertificate),
-                        LinksVarz.gateway(view),
-                        LinksVarz.leaf(view),
+                        LinksVarz.gateway(view, gatewayCertificate),
+                        LinksVarz.leaf(view, leafCertificate),
                         WebSocketVarz.of(view, webSocketCertificate)),
                 writeOptions(options),
                 time(),
@@ -65,12 +71,12 @@ public final class VarzSource {
                         remotes(servers),
                         servers == null ? 0 : servers.leafNodes(false).size()),
                 traffic(),
-                new Varz.Trouble(clients.slowConsumers(), clients.staleConnections(), clients.stalledClients()),
+                new Varz.Trouble(slow.total(), stale.total(), clients.stalledClients()),
                 Traffic.subscriptions(view),
                 requests.asMap(),
                 configuration(options),
-                Varz.ByKind.of(clients.slowConsumers(), servers == null ? 0 : servers.slowPeers()),
-                Varz.ByKind.of(clients.staleConnections(), servers == null ? 0 : servers.stalePeers()),
+                slow,
+                stale,
                 Varz.DiskWaits.NONE,
                 ProxyKey.Trusted.of(options.listen().trustedProxies()),
                 certificate.of(options.tls()),
@@ -102,7 +108,10 @@ public final class VarzSource {
                 info.tlsRequired(),
                 info.tlsVerify(),
                 tls != null && tls.ocspPeer() != null,
-                info.connectUrls());
+                info.connectUrls(),
+                view.webSocketAddress() == null
+                        ? List.of()
+                        : view.clients().webSocketSettings().info().connectUrls());
     }
 
     private static Varz.Limits limits(BrokerOptions options) {
@@ -162,12 +171,17 @@ public final class VarzSource {
     private Varz.Configuration configuration(BrokerOptions options) {
         IdentityOptions identity = options.identity();
         Account system = view.accounts().systemAccount();
+        List<String> operators = options.authorization().operator().operators();
         return new Varz.Configuration(
                 view.optionsLoadedAt(),
                 Objects.requireNonNullElse(options.process().configDigest(), ""),
                 identity.tags(),
                 identity.metadata(),
                 identity.featureFlagsInForce(),
+                operators,
+                operators.stream()
+                        .map(token -> AccountClaims.of(token).claims())
+                        .toList(),
                 system == null ? null : system.name());
     }
 }

@@ -30,6 +30,7 @@ record WebSocketVarz(
         @OmitEmpty boolean sameOrigin,
         @OmitEmpty List<String> allowedOrigins,
         @OmitEmpty boolean compression,
+        @OmitEmpty boolean tlsOcspPeerVerify,
         @OmitEmpty @Nullable Instant tlsCertNotAfter) {
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -55,6 +56,7 @@ record WebSocketVarz(
                 options.sameOrigin(),
                 options.allowedOrigins(),
                 options.compression(),
+                options.tls() != null && options.tls().ocspPeer() != null,
                 certificate.of(options.tls()));
     }
 }

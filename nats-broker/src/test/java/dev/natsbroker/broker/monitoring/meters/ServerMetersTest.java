@@ -57,8 +57,9 @@ class ServerMetersTest {
     @Test
     void shouldCountWhatGoesOverRoutesAlsoWhenTheyAreGone() {
         // given
-        NatsBroker first = start("cluster { name: C, listen: \"127.0.0.1:-1\", pool_size: -1 }");
-        NatsBroker second = start("cluster { name: C, listen: \"127.0.0.1:-1\", pool_size: -1, routes: [ \""
+        String quiet = "no_sys_acc: true\n"; // or the servers' own events would be counted, too
+        NatsBroker first = start(quiet + "cluster { name: C, listen: \"127.0.0.1:-1\", pool_size: -1 }");
+        NatsBroker second = start(quiet + "cluster { name: C, listen: \"127.0.0.1:-1\", pool_size: -1, routes: [ \""
                 + first.clusterUri() + "\" ] }");
         new BrokerMeters(first.view()).bindTo(registry);
         Await.until("a route", () -> gauge("connections", "route") == 1);

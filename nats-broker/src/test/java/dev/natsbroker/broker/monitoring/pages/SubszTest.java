@@ -78,11 +78,33 @@ class SubszTest {
     }
 
     @Test
+    void shouldListTheServersOwnSubscriptions() {
+        JsonNode subsz = broker.json("/subsz?subs=1");
+
+        assertThat(subjects(subsz))
+                .contains("$SYS.REQ.USER.INFO")
+                .hasSize(subsz.path("num_subscriptions").asInt());
+    }
+
+    @Test
+    void shouldShowHowManyReceiversCachedSubjectsHave() {
+        try (WireClient client = broker.connect()) {
+            client.send("SUB foo 1\r\nSUB * 2\r\nPUB foo 0\r\n\r\n");
+
+            JsonNode subsz = broker.json("/subsz?acc=$G");
+
+            assertThat(subsz.path("num_cache").asInt()).isOne();
+            assertThat(subsz.path("max_fanout").asInt()).isEqualTo(2);
+            assertThat(subsz.path("avg_fanout").asDouble()).isEqualTo(2);
+        }
+    }
+
+    @Test
     void shouldListSubscriptionsWithTheirAccount() {
         try (WireClient client = broker.connect()) {
             client.send("SUB foo q 7\r\nUNSUB 7 3\r\nPUB foo 0\r\n\r\n");
 
-            JsonNode subsz = broker.json("/subsz?subs=1");
+            JsonNode subsz = broker.json("/subsz?subs=1&test=foo");
 
             assertThat(MonitoredBroker.fields(subsz)).endsWith("limit", "subscriptions_list");
             assertThat(subsz.path("total").asInt()).isEqualTo(1);
@@ -119,12 +141,12 @@ class SubszTest {
 
             JsonNode page = broker.json("/subsz?subs=1&offset=1&limit=1");
             assertThat(subjects(page)).containsExactly(all.get(1));
-            assertThat(page.path("total").asInt()).isEqualTo(3);
+            assertThat(page.path("total").asInt()).isEqualTo(all.size());
             assertThat(page.path("offset").asInt()).isEqualTo(1);
             assertThat(page.path("limit").asInt()).isEqualTo(1);
-            assertThat(subjects(broker.json("/subsz?subs=1&offset=9"))).isEmpty();
+            assertThat(subjects(broker.json("/subsz?subs=1&offset=999"))).isEmpty();
             assertThat(subjects(broker.json("/subsz?subs=1&offset=-1&limit=-1")))
-                    .hasSize(3);
+                    .isEqualTo(all);
         }
     }
 
@@ -133,7 +155,9 @@ class SubszTest {
         try (WireClient client = broker.connect()) {
             client.send("SUB foo 1\r\n");
 
-            assertThat(broker.json("/subsz?acc=$G&subs=1").path("total").asInt())
+            assertThat(broker.json("/subsz?acc=$G&subs=1&test=foo")
+                            .path("total")
+                            .asInt())
                     .isEqualTo(1);
             JsonNode unknown = broker.json("/subsz?acc=none&subs=1");
             assertThat(unknown.path("total").asInt()).isZero();

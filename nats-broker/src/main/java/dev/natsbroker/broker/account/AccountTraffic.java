@@ -1,0 +1,78 @@
+package dev.natsbroker.broker.account;
+
+import dev.natsbroker.broker.message.ConnectionKind;
+import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.message.PublisherPlaces;
+
+/**
+ * The messages of an account that no open client connection counts: those to and from other servers, and those of clients that have left.
+ * Thread-safe: each thread counts by itself, so the sums are at most a moment old.
+ */
+public final class AccountTraffic {
+    private static final int IN = 0;
+    private static final int OUT = 2;
+    private static final int PER_KIND = 4;
+    private static final int SLOW_CONSUMERS = PER_KIND * ConnectionKind.values().length;
+
+    /** For each kind and direction the messages, then their bytes. */
+    private final PublisherPlaces<long[]> counts = new PublisherPlaces<>(() -> new long[SLOW_CONSUMERS + 1]);
+
+    /** Messages, and the bytes of their headers and payload. */
+    public record Count(long messages, long bytes) {
+        /** Nothing. */
+        public static final Count NONE = new Count(0, 0);
+
+        /** The sum of both. */
+        public Count plus(Count other) {
+            return new Count(messages + other.messages, bytes + other.bytes);
+        }
+    }
+
+    AccountTraffic() {}
+
+    /** Counts what has come over a connection of {@code kind}. Called on the thread that owns {@code batch}. */
+    public void countReceived(ConnectionKind kind, long messages, long bytes, DeliveryBatch batch) {
+        count(kind.ordinal() * PER_KIND + IN, messages, bytes, batch);
+    }
+
+    /** The same for what has left. */
+    public void countSent(ConnectionKind kind, long messages, long bytes, DeliveryBatch batch) {
+        count(kind.ordinal() * PER_KIND + OUT, messages, bytes, batch);
+    }
+
+    private void count(int at, long messages, long bytes, DeliveryBatch batch) {
+        long[] own = counts.at(batch.index());
+        own[at] += messages;
+        own[at + 1] += bytes;
+    }
+
+    /** Counts a client that was cut off because it did not take its messages. */
+    public void countSlowConsumer(DeliveryBatch batch) {
+        counts.at(batch.index())[SLOW_CONSUMERS]++;
+    }
+
+    /** What has come over connections of {@code kind}. */
+    public Count received(ConnectionKind kind) {
+        return countAt(kind.ordinal() * PER_KIND + IN);
+    }
+
+    /** What has left by connections of {@code kind}. */
+    public Count sent(ConnectionKind kind) {
+        return countAt(kind.ordinal() * PER_KIND + OUT);
+    }
+
+    /** How many clients were cut off because they did not take their messages. */
+    public long slowConsumers() {
+        return sum(SLOW_CONSUMERS);
+    }
+
+    private Count countAt(int at) {
+        return new Count(sum(at), sum(at + 1));
+    }
+
+    private long sum(int at) {
+        long[] sum = {0};
+        counts.forEach(own -> sum[0] += own[at]);
+        return sum[0];
+    }
+}

@@ -1,0 +1,30 @@
+package dev.natsbroker.broker.monitoring;
+
+import dev.natsbroker.broker.cluster.PeerStatistics;
+
+/** Connections that were closed for one reason, by their kind. */
+public record LostConnections(long clients, long routes, long gateways, long leafs) {
+    /** Those that did not take their messages. */
+    public static LostConnections slow(BrokerView view) {
+        return of(view.clients().slowConsumers(), statistics(view).slow());
+    }
+
+    /** Those that did not answer PINGs. */
+    public static LostConnections stale(BrokerView view) {
+        return of(view.clients().staleConnections(), statistics(view).stale());
+    }
+
+    private static PeerStatistics statistics(BrokerView view) {
+        ServersView servers = view.servers();
+        return servers == null ? new PeerStatistics() : servers.statistics();
+    }
+
+    private static LostConnections of(long clients, PeerStatistics.ByKind servers) {
+        return new LostConnections(clients, servers.routes(), servers.gateways(), servers.leafNodes());
+    }
+
+    /** All of them. */
+    public long total() {
+        return clients + routes + gateways + leafs;
+    }
+}

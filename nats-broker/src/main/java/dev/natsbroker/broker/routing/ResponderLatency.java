@@ -1,0 +1,87 @@
+package dev.natsbroker.broker.routing;
+
+import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.account.ResponseWatcher;
+import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.MessageOrigin;
+import dev.natsbroker.broker.runtime.BrokerClock;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The responder's half of a measurement: times the responses of clients to measured requests of other servers, and reports there. Thread-safe. */
+final class ResponderLatency {
+    /** Requests that are never answered have to go some time: a request is forgotten after so many later ones. */
+    private static final int WAITING_MAX = 1 << 15;
+
+    private final Account system;
+    private final String ownSuffix;
+    private final RequestInfo responders;
+    private final BrokerClock clock;
+    private final ServiceResponses.Watch publishing;
+    private final Map<String, Long> deliveredNanos = new ConcurrentHashMap<>();
+    private final Queue<String> byAge = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger queued = new AtomicInteger();
+
+    /** @param ownSuffix ends the reply subjects of this server, which measures these requests as a whole */
+    ResponderLatency(
+            Account system,
+            String ownSuffix,
+            RequestInfo responders,
+            BrokerClock clock,
+            ServiceResponses.Watch publishing) {
+        this.system = system;
+        this.ownSuffix = ownSuffix;
+        this.responders = responders;
+        this.clock = clock;
+        this.publishing = publishing;
+    }
+
+    /** For the clients of the account with this name. */
+    ResponseWatcher watcherOf(String account) {
+        return new ResponseWatcher() {
+            @Override
+            public void delivered(Message request) {
+                String reply = MeasuredReplies.read(request.buffer(), request.replyOffset(), request.replyLength());
+                if (reply != null && !reply.endsWith(ownSuffix)) {
+                    begin(reply);
+                }
+            }
+
+            @Override
+            public void published(Message message) {
+                String reply =
+                        MeasuredReplies.read(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
+                Long began = reply == null ? null : deliveredNanos.remove(reply);
+                MessageOrigin responder = message.origin();
+                if (reply != null && began != null && responder != null) {
+                    report(account, reply, responder, clock.nanoTime() - began);
+                }
+            }
+        };
+    }
+
+    private void begin(String reply) {
+        if (deliveredNanos.putIfAbsent(reply, clock.nanoTime()) == null) {
+            byAge.add(reply);
+            if (queued.getAndUpdate(count -> Math.min(count + 1, WAITING_MAX)) == WAITING_MAX) {
+                deliveredNanos.remove(byAge.remove());
+            }
+        }
+    }
+
+    private void report(String account, String reply, MessageOrigin responder, long nanos) {
+        long roundTrip = responder.roundTripNanos();
+        long service = Math.max(0, nanos - roundTrip);
+        String json = "{\"account\":" + GoJson.compactText(account) + ",\"req_id\":\"" + reply
+                + "\",\"m2\":{\"status\":200,\"responder\":" + responders.json(responder, null) + ",\"start\":\""
+                + GoJson.text(clock.now().minusNanos(nanos)) + "\",\"service\":" + service + ",\"system\":0,\"total\":"
+                + (service + roundTrip) + "}}";
+        publishing.at(
+                clock.nanoTime(),
+                router -> ServiceLatency.publish(MeasuredReplies.reportsOf(reply), json, system, router));
+    }
+}
