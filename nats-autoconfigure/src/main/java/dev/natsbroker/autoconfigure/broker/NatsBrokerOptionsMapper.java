@@ -5,6 +5,7 @@ import dev.natsbroker.broker.config.AuthorizationOptions;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
 import dev.natsbroker.broker.config.ConfigLoader;
+import dev.natsbroker.broker.config.ExporterMeterOptions;
 import dev.natsbroker.broker.config.IdentityOptions;
 import dev.natsbroker.broker.config.JetStreamMeterOptions;
 import dev.natsbroker.broker.config.LimitOptions;
@@ -203,7 +204,12 @@ public final class NatsBrokerOptionsMapper {
                 .httpsPort(properties.httpsPort())
                 .basePath(properties.httpBasePath())
                 .statusPage(properties.httpStatusPage())
-                .jetStreamMeters(jetStreamMeters(properties.metrics().jetstream()));
+                .jetStreamMeters(jetStreamMeters(properties.metrics().jetstream()))
+                .exporterMeters(exporterMeters(properties.metrics().exporter()));
+    }
+
+    private static ExporterMeterOptions exporterMeters(ExporterMetricsProperties meters) {
+        return new ExporterMeterOptions(meters.enabled(), textOrNull(meters.prefix()));
     }
 
     private static JetStreamMeterOptions jetStreamMeters(NatsBrokerProperties.JetStreamMetrics meters) {

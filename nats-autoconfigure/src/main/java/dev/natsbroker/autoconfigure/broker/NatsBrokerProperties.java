@@ -11,11 +11,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.bind.Name;
-import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -129,11 +127,7 @@ public record NatsBrokerProperties(
     @ConstructorBinding
     public NatsBrokerProperties {}
 
-    /**
-     * The properties of version 0.1.0; later ones have their defaults.
-     *
-     * @deprecated bind the properties, for instance by {@link NatsBrokerOptionsMapper#bind}
-     */
+    /** @deprecated has the properties of version 0.1.0, and defaults for later ones: bind them, for instance by {@link NatsBrokerOptionsMapper#bind} */
     @Deprecated(since = "0.3.0")
     public NatsBrokerProperties(
             boolean enabled,
@@ -224,14 +218,10 @@ public record NatsBrokerProperties(
                 allowNonTls,
                 jetstream,
                 engine,
-                defaults(WebSocketProperties.class),
-                defaults(ClusterProperties.class),
-                defaults(LeafNodesProperties.class),
-                defaults(GatewayProperties.class));
-    }
-
-    private static <T> T defaults(Class<T> block) {
-        return new Binder(new MapConfigurationPropertySource()).bindOrCreate(PREFIX, block);
+                Defaults.of(WebSocketProperties.class),
+                Defaults.of(ClusterProperties.class),
+                Defaults.of(LeafNodesProperties.class),
+                Defaults.of(GatewayProperties.class));
     }
 
     /** Whether there is a broker for the application itself, as long as no servers are named. */
@@ -392,11 +382,7 @@ public record NatsBrokerProperties(
         @ConstructorBinding
         public Account {}
 
-        /**
-         * An account of version 0.1.0, which shares nothing.
-         *
-         * @deprecated use the constructor with all components
-         */
+        /** @deprecated makes an account of version 0.1.0, which shares nothing: use the constructor with all components */
         @Deprecated(since = "0.3.0")
         public Account(
                 List<User> users,
@@ -424,8 +410,20 @@ public record NatsBrokerProperties(
      * Meters of the broker.
      *
      * @param jetstream Meters of JetStream.
+     * @param exporter Meters with the names and labels of prometheus-nats-exporter.
      */
-    public record Metrics(@DefaultValue JetStreamMetrics jetstream) {}
+    public record Metrics(
+            @DefaultValue JetStreamMetrics jetstream,
+            @DefaultValue @NestedConfigurationProperty ExporterMetricsProperties exporter) {
+        /** The constructor that Spring Boot binds. */
+        @ConstructorBinding
+        public Metrics {}
+
+        /** Without the meters of prometheus-nats-exporter. */
+        public Metrics(JetStreamMetrics jetstream) {
+            this(jetstream, Defaults.of(ExporterMetricsProperties.class));
+        }
+    }
 
     /**
      * Meters of JetStream.

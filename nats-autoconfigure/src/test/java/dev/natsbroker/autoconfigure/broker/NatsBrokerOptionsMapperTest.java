@@ -10,6 +10,7 @@ import dev.natsbroker.broker.config.AuthorizationOptions;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.config.EngineOptions;
+import dev.natsbroker.broker.config.ExporterMeterOptions;
 import dev.natsbroker.broker.config.HandshakeFirst;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.config.JetStreamBatchOptions;
@@ -244,6 +245,14 @@ class NatsBrokerOptionsMapperTest {
                         .monitor()
                         .jetStreamMeters())
                 .isEqualTo(new JetStreamMeterOptions(false, 1, 2));
+    }
+
+    @Test
+    void shouldMapMetersOfTheExporter() {
+        assertThat(bind("metrics.exporter.enabled=true", "metrics.exporter.prefix=nats")
+                        .monitor()
+                        .exporterMeters())
+                .isEqualTo(new ExporterMeterOptions(true, "nats"));
     }
 
     @Test

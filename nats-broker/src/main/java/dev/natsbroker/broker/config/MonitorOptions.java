@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param basePath path before the names of the endpoints, starting with a slash
  * @param jetStreamMeters meters of JetStream
  * @param statusPage whether the index page also shows the state of the server
+ * @param exporterMeters meters with the names of prometheus-nats-exporter
  */
 public record MonitorOptions(
         @Nullable String host,
@@ -18,12 +19,24 @@ public record MonitorOptions(
         int httpsPort,
         String basePath,
         JetStreamMeterOptions jetStreamMeters,
-        boolean statusPage) {
+        boolean statusPage,
+        ExporterMeterOptions exporterMeters) {
 
     /** Checks the ranges and copies the collections. */
     public MonitorOptions {
         requirePort("http_port", httpPort);
         requirePort("https_port", httpsPort);
+    }
+
+    /** Without the meters of prometheus-nats-exporter. */
+    public MonitorOptions(
+            @Nullable String host,
+            int httpPort,
+            int httpsPort,
+            String basePath,
+            JetStreamMeterOptions jetStreamMeters,
+            boolean statusPage) {
+        this(host, httpPort, httpsPort, basePath, jetStreamMeters, statusPage, ExporterMeterOptions.defaults());
     }
 
     /** With the state of the server on the index page. */
@@ -55,6 +68,7 @@ public record MonitorOptions(
         builder.basePath = basePath;
         builder.jetStreamMeters = jetStreamMeters;
         builder.statusPage = statusPage;
+        builder.exporterMeters = exporterMeters;
         return builder;
     }
 
@@ -78,6 +92,7 @@ public record MonitorOptions(
         private String basePath = "/";
         private JetStreamMeterOptions jetStreamMeters = JetStreamMeterOptions.defaults();
         private boolean statusPage = true;
+        private ExporterMeterOptions exporterMeters = ExporterMeterOptions.defaults();
 
         private Builder() {}
 
@@ -111,9 +126,14 @@ public record MonitorOptions(
             return this;
         }
 
+        public Builder exporterMeters(ExporterMeterOptions exporterMeters) {
+            this.exporterMeters = exporterMeters;
+            return this;
+        }
+
         /** The record; throws {@link IllegalArgumentException} for a value out of range. */
         public MonitorOptions build() {
-            return new MonitorOptions(host, httpPort, httpsPort, basePath, jetStreamMeters, statusPage);
+            return new MonitorOptions(host, httpPort, httpsPort, basePath, jetStreamMeters, statusPage, exporterMeters);
         }
     }
 }

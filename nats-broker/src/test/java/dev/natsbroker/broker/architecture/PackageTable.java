@@ -145,7 +145,7 @@ final class PackageTable {
                         "routing"));
         monitoringRow("monitoring");
         monitoringRow("monitoring.jetstream", "monitoring");
-        monitoringRow("monitoring.meters", "monitoring.jetstream", "monitoring");
+        monitoringRow("monitoring.meters", "monitoring.pages", "monitoring.jetstream", "monitoring");
         monitoringRow("monitoring.pages", "monitoring.jetstream", "monitoring");
         monitoringRow("system", "jwt", "trace", "monitoring.pages", "monitoring.jetstream", "monitoring");
         // The root wires everything; nobody depends on it.

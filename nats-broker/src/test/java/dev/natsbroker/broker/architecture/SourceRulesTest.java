@@ -26,7 +26,7 @@ class SourceRulesTest {
      */
     private static final Map<String, Integer> LINES_MAX_BY_EXCEPTION = Map.of(
             // Its nested records and its constructor of 0.1.0 are released, and so cannot move.
-            "nats-autoconfigure/src/main/java/dev/natsbroker/autoconfigure/broker/NatsBrokerProperties.java", 612);
+            "nats-autoconfigure/src/main/java/dev/natsbroker/autoconfigure/broker/NatsBrokerProperties.java", 610);
 
     private static final Pattern SYNCHRONIZED = Pattern.compile("\\bsynchronized\\b");
     private static final Pattern SLEEP =

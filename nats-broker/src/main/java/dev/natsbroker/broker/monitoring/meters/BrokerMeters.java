@@ -18,11 +18,12 @@ import java.util.function.ToDoubleFunction;
  * The figures of a broker as Micrometer meters named {@code nats.broker.…}. They are read when they are scraped; the message
  * path knows nothing of them.
  *
- * <p>{@link #close} removes those of JetStream, which change while the broker runs.
+ * <p>{@link #close} removes those that come and go while the broker runs.
  */
 public final class BrokerMeters implements MeterBinder, AutoCloseable {
     private final BrokerView view;
     private final Queue<JetStreamMeters> ofJetStream = new ConcurrentLinkedQueue<>();
+    private final Queue<ExporterMeters> ofExporter = new ConcurrentLinkedQueue<>();
 
     /** Meters of {@code view}. */
     public BrokerMeters(BrokerView view) {
@@ -44,13 +45,20 @@ public final class BrokerMeters implements MeterBinder, AutoCloseable {
             ofJetStream.add(meters);
             meters.bind();
         }
+        if (view.options().monitor().exporterMeters().enabled()) {
+            ExporterMeters meters = new ExporterMeters(view, registry);
+            ofExporter.add(meters);
+            meters.refresh();
+        }
     }
 
-    /** Removes the meters of JetStream from the registries. */
+    /** Removes the meters of JetStream, and those with the names of prometheus-nats-exporter, from the registries. */
     @Override
     public void close() {
         ofJetStream.forEach(JetStreamMeters::close);
         ofJetStream.clear();
+        ofExporter.forEach(ExporterMeters::close);
+        ofExporter.clear();
     }
 
     private void bindConnections(MeterRegistry registry) {
