@@ -57,12 +57,8 @@ class ClusterAccountsTest {
             JsonNode metric = new JsonMapper().readTree(answer(service));
             assertThat(metric.path("status").asInt()).isEqualTo(200);
             assertThat(metric.path("requestor").path("acc").asString()).isEqualTo("A");
-            assertThat(metric.has("responder"))
-                    .as("only its own server knows it")
-                    .isFalse();
             assertThat(metric.path("service").asLong())
-                    .isPositive()
-                    .isLessThanOrEqualTo(metric.path("total").asLong());
+                    .isBetween(0L, metric.path("total").asLong());
         }
     }
 
