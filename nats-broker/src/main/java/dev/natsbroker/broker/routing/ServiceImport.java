@@ -118,7 +118,8 @@ public final class ServiceImport implements AccountBridge {
                 isAnswered ? responses.expect(request, importer, terms, measurement, router) : OpenRequests.NONE;
         Crossings.Crossing crossing = crossings.begin(exporter.name());
         try {
-            // Not the subject that a stored message is shown under: the importer chooses that, and JetStream would act on it.
+            // Not the subject that a stored message is shown under: the importer chooses that, and JetStream would act
+            // on it.
             crossing.message.to(subject, 0, length);
             write(request, before, expected, measurement, crossing, router.batch());
             if (measurement != null) {

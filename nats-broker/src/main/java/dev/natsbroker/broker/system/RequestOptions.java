@@ -40,7 +40,8 @@ final class RequestOptions {
         return fits(serverName, view.serverName())
                 && fits(host, view.clients().settings().info().host())
                 && fits(cluster, Objects.requireNonNullElse(ShownCluster.of(view), ""))
-                && options.identity().tags().containsAll(tags)
+                && tags.stream()
+                        .allMatch(tag -> options.identity().tags().stream().anyMatch(tag.strip()::equalsIgnoreCase))
                 && (domain.isEmpty() || domain.equals(ownDomain));
     }
 

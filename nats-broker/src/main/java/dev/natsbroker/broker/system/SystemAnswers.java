@@ -168,9 +168,16 @@ final class SystemAnswers {
         };
     }
 
-    private static Answer ofJetStream(String account, JsonNode jsz) {
+    private Answer ofJetStream(String account, JsonNode jsz) {
         JsonNode details = jsz.path("account_details");
-        return details.isEmpty() ? Answer.noData("account \"" + account + "\" not found") : Answer.of(details.get(0));
+        if (!details.isEmpty()) {
+            return Answer.of(details.get(0));
+        }
+        if (view.jetStream() == null) {
+            return Answer.noData("jetstream not enabled");
+        }
+        boolean isKnown = view.accounts().find(account) != null;
+        return Answer.noData("account \"" + account + "\" not " + (isKnown ? "jetstream enabled" : "found"));
     }
 
     /** Null if another server answers. */

@@ -146,6 +146,7 @@ class SystemServicesTest {
                 "{'server_name':'other'} | false",
                 "{'host':'127'} | true",
                 "{'tags':['east']} | true",
+                "{'tags':['EAST']} | true",
                 "{'tags':['east','west']} | false",
                 "{'cluster':'c'} | false",
                 "{'domain':'d'} | false"

@@ -119,11 +119,15 @@ public final class JetStreamExtension {
                     + Subjects.quote(hub.text("domain")) + " at hub " + name);
         } else if (hasAsked) {
             answer = Answer.REFUSED;
-            log.warn("JetStream not extended: hub " + name + " has no JetStream cluster that this server may join, or does not"
-                    + " bind this connection to its system account. Set extension_hint: no_extend to run JetStream apart");
+            log.warn(
+                    "JetStream not extended: hub " + name
+                            + " has no JetStream cluster that this server may join, or does not"
+                            + " bind this connection to its system account. Set extension_hint: no_extend to run JetStream apart");
         } else if (standing.get() == Standing.APART) {
-            log.warn("JetStream not extended: this server belongs to a cluster of its own. Set extension_hint: no_extend to"
-                    + " keep it so, or start all servers of this cluster with empty stores to extend hub " + name);
+            log.warn(
+                    "JetStream not extended: this server belongs to a cluster of its own. Set extension_hint: no_extend to"
+                            + " keep it so, or start all servers of this cluster with empty stores to extend hub "
+                            + name);
         }
         return isExtended;
     }

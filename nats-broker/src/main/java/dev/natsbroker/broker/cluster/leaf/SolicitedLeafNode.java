@@ -108,8 +108,7 @@ final class SolicitedLeafNode extends LeafNode {
         ServerLogin login = remote.url().login();
         asksToExtend = nodes().extension().asks(remote);
         PeerInfo self = asksToExtend ? JetStreamExtension.ask(nodes().self(), remote.account()) : nodes().self();
-        PeerInfo connect = self
-                .with("user", login == null ? "" : login.user())
+        PeerInfo connect = self.with("user", login == null ? "" : login.user())
                 .with("pass", login == null || login.password() == null ? "" : login.password())
                 .with("auth_token", login == null || login.password() != null ? "" : login.user())
                 .with("remote_account", remote.account().name())
@@ -142,7 +141,8 @@ final class SolicitedLeafNode extends LeafNode {
         SubjectRules out = LeafRules.with(said.rules("export"), options.denyExports());
         SubjectRules in = LeafRules.with(said.rules("import"), options.denyImports());
         JetStreamExtension extension = nodes().extension();
-        List<String> apart = extension.keptApart(remote.account(), extension.answered(said, remote.account(), asksToExtend));
+        List<String> apart =
+                extension.keptApart(remote.account(), extension.answered(said, remote.account(), asksToExtend));
         nodes().tryCount(remote.account(), NO_LIMIT);
         establish(new LeafPeer(
                 said,
@@ -157,7 +157,9 @@ final class SolicitedLeafNode extends LeafNode {
     /** Which subjects cross is settled at the login, so another wish needs another connection. */
     void reviewExtension() {
         if (!isClosing() && asksToExtend != nodes().extension().asks(remote)) {
-            nodes().log().info(connection().label() + "Connecting again " + (asksToExtend ? "without extending" : "to extend") + " JetStream");
+            nodes().log()
+                    .info(connection().label() + "Connecting again "
+                            + (asksToExtend ? "without extending" : "to extend") + " JetStream");
             connection().requestClose(CloseReason.AUTHENTICATION_EXPIRED);
         }
     }

@@ -75,10 +75,13 @@ final class RouteDialers {
 
     private void dialEach(RouteRequest named, List<InetAddress> addresses) {
         behindNames.put(named, addresses);
-        boolean leadsToSelf = !matching(dialer -> dialer.request() == named && dialer.isFor(routes.introduction().serverId())).isEmpty();
+        boolean leadsToSelf = !matching(dialer -> dialer.request() == named
+                        && dialer.isFor(routes.introduction().serverId()))
+                .isEmpty();
         if (addresses.size() > 1 || leadsToSelf) {
             requestsBehind(named)
-                    .filter(request -> matching(dialer -> dialer.request().equals(request)).isEmpty())
+                    .filter(request ->
+                            matching(dialer -> dialer.request().equals(request)).isEmpty())
                     .forEach(request -> add(request, null, 1).start(0));
         }
         removeUnnamed();
@@ -91,8 +94,10 @@ final class RouteDialers {
 
     /** An address that no name has any more may belong to something else by now. */
     private void removeUnnamed() {
-        Set<RouteRequest> named = behindNames.keySet().stream().flatMap(this::requestsBehind).collect(Collectors.toSet());
-        List<RouteDialer> gone = matching(dialer -> dialer.request().resolved() != null && !named.contains(dialer.request()));
+        Set<RouteRequest> named =
+                behindNames.keySet().stream().flatMap(this::requestsBehind).collect(Collectors.toSet());
+        List<RouteDialer> gone =
+                matching(dialer -> dialer.request().resolved() != null && !named.contains(dialer.request()));
         gone.forEach(dialer -> dialer.dialer().stop());
         dialers.removeAll(gone);
     }
@@ -109,7 +114,8 @@ final class RouteDialers {
                 .distinct()
                 .count();
         // A server may have an address of each family.
-        configuredServers = Math.max(listed, Math.max(countBehindNames(Inet4Address.class), countBehindNames(Inet6Address.class)));
+        configuredServers =
+                Math.max(listed, Math.max(countBehindNames(Inet4Address.class), countBehindNames(Inet6Address.class)));
     }
 
     private int countBehindNames(Class<? extends InetAddress> family) {

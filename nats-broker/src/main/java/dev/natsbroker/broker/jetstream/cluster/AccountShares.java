@@ -86,9 +86,7 @@ final class AccountShares {
         for (JetStreamAccount account : cluster.engine().accounts()) {
             List<Usage> usage = byAccount.getOrDefault(account.name(), List.of());
             AccountResources resources = account.resources();
-            resources.share(new ClusterShare(
-                    ceilings(resources, usage, true),
-                    ceilings(resources, usage, false)));
+            resources.share(new ClusterShare(ceilings(resources, usage, true), ceilings(resources, usage, false)));
             report(resources, usage);
         }
         countFollowed();

@@ -109,7 +109,8 @@ public final class IncomingMessage {
 
     /** A service may publish the header again, with a reply subject of its own. */
     private boolean mayBeOfImportedBatch() {
-        if (replyLength < IMPORTED_REPLY.length || !Subjects.equal(IMPORTED_REPLY, 0, reply, replyOffset, IMPORTED_REPLY.length)) {
+        if (replyLength < IMPORTED_REPLY.length
+                || !Subjects.equal(IMPORTED_REPLY, 0, reply, replyOffset, IMPORTED_REPLY.length)) {
             return false;
         }
         int start = headers.start(PublishHeader.REQUEST_INFO);
