@@ -57,6 +57,7 @@ class LauncherTest {
         "21.0.2, Linux, gnu, false, 63",
         "21.0.3, Linux, gnu, true, 63",
         "21.0.10, Linux, gnu, true, 63",
+        "22, Linux, gnu, false, 63",
         "25, Linux, musl, false, 63",
         "25, Darwin, default, false, 24"
     })

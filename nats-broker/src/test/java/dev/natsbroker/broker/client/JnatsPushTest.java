@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -166,11 +167,11 @@ class JnatsPushTest extends JetStreamClientTests {
 
     @Test
     void shouldHearTheHeartBeatOfAQuietConsumer() throws Exception {
-        CountDownLatch alarms = new CountDownLatch(1);
+        Semaphore alarms = new Semaphore(0);
         try (Connection other = server.connect(options -> options.errorListener(new ErrorListener() {
             @Override
             public void heartbeatAlarm(Connection c, JetStreamSubscription s, long streamSeq, long consumerSeq) {
-                alarms.countDown();
+                alarms.release();
             }
         }))) {
             stream("BEAT", 1);
@@ -186,8 +187,10 @@ class JnatsPushTest extends JetStreamClientTests {
             Subscription beside = connection.subscribe(subscription.getSubject());
             assertThat(beside.nextMessage(Await.LIMIT).getStatus().isHeartbeat())
                     .isTrue();
+            alarms.drainPermits(); // a busy machine may have delayed a heartbeat
             jsm.deleteConsumer("BEAT", subscription.getConsumerName());
-            assertThat(alarms.await(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+            assertThat(alarms.tryAcquire(Await.LIMIT_MILLIS, TimeUnit.MILLISECONDS))
+                    .isTrue();
         }
     }
 

@@ -87,7 +87,7 @@ class ServiceImportsTest {
 
     @Test
     void shouldNotLetAConsumerChooseTheSubjectThatAServiceSees(@TempDir Path store) {
- assumeFalse(TestServer.isReference(), "nats-server shows the stored subject");
+        assumeFalse(TestServer.isReference(), "nats-server shows the stored subject");
         String conf = """
                 jetstream { store_dir: '%s' }
                 accounts {

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
@@ -154,7 +155,7 @@ record ClusterClient(ReplicatedCluster cluster, Connection connection) {
             Message message = pull(stream, consumer, "{\"no_wait\":true}").nextMessage(TIMEOUT);
             if (message != null && message.isJetStream() && message.metaData().streamSequence() <= sequence) {
                 texts.add(new String(message.getData(), StandardCharsets.UTF_8));
-                message.ackSync(TIMEOUT);
+                message.ackSync(Await.LIMIT);
             }
             return false;
         });

@@ -162,11 +162,18 @@ class ExtendedClusterTest {
         awaitHealthy("L1", "L2");
         cluster.connect("L1").create("edge", 2, "");
 
-        startLeafNode("L3", "S3", "", "cluster { name: EDGE, listen: \"127.0.0.1:-1\", routes: [\"%s\", \"%s\"] }"
-                .formatted(cluster.server("L1").clusterUri(), cluster.server("L2").clusterUri()));
+        startLeafNode(
+                "L3",
+                "S3",
+                "",
+                "cluster { name: EDGE, listen: \"127.0.0.1:-1\", routes: [\"%s\", \"%s\"] }"
+                        .formatted(
+                                cluster.server("L1").clusterUri(),
+                                cluster.server("L2").clusterUri()));
 
         awaitHealthy("L3");
-        assertThat(cluster.page("L3", "/jsz").at("/meta_cluster/leader").asString("L")).startsWith("L");
+        assertThat(cluster.page("L3", "/jsz").at("/meta_cluster/leader").asString("L"))
+                .startsWith("L");
         cluster.connect("L3").create("later", 1, "");
         assertThat(codeOf(cluster.connect("S1").api("STREAM.INFO.later", ""))).isEqualTo(10059);
     }
@@ -183,6 +190,8 @@ class ExtendedClusterTest {
 
         startLeafNode("L1", "S4", "extension_hint: will_extend", "");
 
-        cluster.await("the refusal", () -> cluster.log().stream().anyMatch(line -> line.contains("that this server may join")));
+        cluster.await(
+                "the refusal",
+                () -> cluster.log().stream().anyMatch(line -> line.contains("that this server may join")));
     }
 }

@@ -85,6 +85,9 @@ public class Program {
     private static void readJetStream(JetStreamView view, Map<String, Object> seen) {
         ApiStats api = view.api();
         JetStream engine = view.engine();
+        if (!new ApiStats(api.level(), api.total(), api.errors(), api.inflight()).equals(api)) {
+            throw new IllegalStateException("A copy differs from " + api);
+        }
         seen.put("API requests", api.total());
         seen.put("API errors of the account", view.api("$G").errors());
         seen.put("lanes", engine.laneCount());
