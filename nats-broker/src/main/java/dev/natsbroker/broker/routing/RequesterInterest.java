@@ -18,7 +18,7 @@ final class RequesterInterest implements BooleanSupplier {
 
     /** The requester whom responses to {@code reply} reach; null if it is not the subject of an open request. */
     static @Nullable RequesterInterest behind(byte[] reply, RouteCache routes, Router router) {
-        if (reply.length != ServiceResponses.SUBJECT_LENGTH) {
+        if (reply.length != ServiceResponses.SUBJECT_LENGTH && reply.length != MeasuredReplies.LENGTH) {
             return null;
         }
         Matches<Subscription> matches = routes.find(reply, 0, reply.length).matches();

@@ -74,6 +74,11 @@ public final class ServiceImport implements AccountBridge {
         if (isOfOtherServer || !crossings.mayBegin()) {
             return 0; // the server that the requester is connected to has done it
         }
+        // First, since publishing uses the batch's space for subjects. Not for the server's own messages: a metric
+        // would cause the next.
+        if (latency != null && !request.hasReply() && source.kind() != ConnectionKind.SYSTEM) {
+            latency.refuse(request, info.json(request.origin(), null), router);
+        }
         byte[] subject = router.batch().subjectSpace(subjects.roomFor(request.subjectLength()));
         int length = subjects.map(request.subjectBuffer(), request.subjectOffset(), request.subjectLength(), subject);
         // A request enters the account of the service as if a client had published it there.
@@ -111,9 +116,6 @@ public final class ServiceImport implements AccountBridge {
 
         ServiceLatency.@Nullable Measurement measurement =
                 !isAnswered || latency == null ? null : latency.begin(request, info.json(request.origin(), null));
-        if (latency != null && !request.hasReply()) {
-            latency.refuse(request, info.json(request.origin(), null), router);
-        }
         long expected =
                 isAnswered ? responses.expect(request, importer, terms, measurement, router) : OpenRequests.NONE;
         Crossings.Crossing crossing = crossings.begin(exporter.name());

@@ -121,6 +121,11 @@ public final class ServiceLatency {
             this.trigger = trigger;
         }
 
+        /** Whether the service belongs to this account; a client of another one that has seen the request is no responder. */
+        boolean isOf(String account) {
+            return exporter.name().equals(account);
+        }
+
         /** The request is on its way to the service. */
         void handedOver() {
             handedOverNanos = clock.nanoTime();

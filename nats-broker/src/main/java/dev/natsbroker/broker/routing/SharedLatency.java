@@ -95,7 +95,7 @@ public final class SharedLatency implements AccountBridge {
         ServiceLatency.Measurement measurement =
                 open.get(reply.substring(Math.max(0, reply.length() - MeasuredReplies.LENGTH)));
         JsonNode responder = json.path("m2").path("responder");
-        if (measurement == null || !responder.isObject()) {
+        if (measurement == null || !measurement.isOf(json.path("account").asString("")) || !responder.isObject()) {
             return 0;
         }
         measurement.reported(

@@ -65,7 +65,7 @@ final class ExporterSamples {
         addHealth("healthz_js_server_only", "js-server-only=1");
         new ExporterJetStreamSamples(
                         Objects.requireNonNullElse(options.prefix(), "jetstream"), text(varz, "server_name"), samples)
-                .add(page("/jsz", "consumers=1&config=1&raft=1"), server);
+                .add(page("/jsz", "consumers=1&config=1&raft=1&limit=" + Integer.MAX_VALUE), server);
         return samples;
     }
 
