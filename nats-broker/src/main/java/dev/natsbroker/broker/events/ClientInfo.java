@@ -20,13 +20,15 @@ public record ClientInfo(String json) {
      * @param cluster the name of the server's cluster; empty if it has none
      */
     public static ClientInfo of(OriginInfo client, String served, String server, String cluster) {
+        if (!served.equals(client.account())) {
+            return ofImporter(client, served, server, cluster);
+        }
         return new ClientInfo(GoJson.compactText((JsonWritable) json -> {
             json.writeStartObject();
             json.writeStringProperty("start", GoJson.text(client.start()));
             json.writeStringProperty("host", client.host());
             json.writeNumberProperty("id", client.id());
             json.writeStringProperty("acc", client.account());
-            writeIfGiven(json, "svc", served.equals(client.account()) ? null : served);
             writeIfGiven(json, "user", client.user());
             writeIfGiven(json, "name", client.name());
             writeIfGiven(json, "lang", client.language());
@@ -39,6 +41,21 @@ public record ClientInfo(String json) {
             writeToken(json, client.signed());
             json.writeStringProperty("kind", "Client");
             json.writeStringProperty("client_type", client.type());
+            json.writeEndObject();
+        }));
+    }
+
+    /** Who the client of another account is, is not for the users of this one. */
+    private static ClientInfo ofImporter(OriginInfo client, String served, String server, String cluster) {
+        return new ClientInfo(GoJson.compactText((JsonWritable) json -> {
+            json.writeStartObject();
+            json.writeStringProperty("acc", client.account());
+            json.writeStringProperty("svc", served);
+            if (client.roundTripNanos() != 0) {
+                json.writeNumberProperty("rtt", client.roundTripNanos());
+            }
+            json.writeStringProperty("server", server);
+            writeIfGiven(json, "cluster", cluster);
             json.writeEndObject();
         }));
     }

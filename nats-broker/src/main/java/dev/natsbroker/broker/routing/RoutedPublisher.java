@@ -36,7 +36,7 @@ public final class RoutedPublisher implements Publisher {
         OutboundMessage made = null;
         for (int i = 0; i < matches.plainCount(); i++) {
             MessageSink sink = matches.plain(i).sink();
-            if (sink.isReceiver() && !sink.isInternal()) {
+            if (sink.isReceiver() && !sink.isInternal() && !Route.isOfImporter(sink)) {
                 made = made == null ? message.get() : made;
                 sink.deliver(made.view(), matches.plain(i), router.batch());
             }

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** What becomes of a request on its way into the account of a service. */
 class ServiceImportsTest {
@@ -42,6 +44,48 @@ class ServiceImportsTest {
 
             assertThat(List.of(shop.next(answers).payload(), shop.next(answers).payload()))
                     .containsExactlyInAnyOrder("east", "west");
+        }
+    }
+
+    @Test
+    void shouldKeepTheSubjectOfAMessageThatCausesAMetric() {
+        String conf = """
+                accounts {
+                  OWNER { users: [{ user: owner, password: p }]
+                    exports: [{ service: orders, latency: { sampling: 100%, subject: lat } }, { stream: lat }] }
+                  SHOP { users: [{ user: shop, password: p }]
+                    imports: [{ service: { account: OWNER, subject: orders } }, { stream: { account: OWNER, subject: lat }, to: delete }] }
+                }""";
+        try (TestServer server = TestServer.start(conf);
+                JetStreamWire owner = wire(server, "owner");
+                JetStreamWire shop = wire(server, "shop")) {
+            int orders = owner.listen("orders");
+            int metrics = shop.listen("delete");
+
+            shop.post("orders", "x");
+
+            assertThat(shop.next(metrics).json().path("status").asInt()).isEqualTo(400);
+            assertThat(owner.next(orders).payload()).isEqualTo("x");
+        }
+    }
+
+    @Test
+    void shouldNotMeasureAMetricThatGoesToAMeasuredService() {
+        assumeFalse(TestServer.isReference(), "only this server is known to keep this order");
+        String conf = """
+                accounts {
+                  A { users: [{ user: a, password: p }], exports: [{ service: work, latency: { sampling: 100%, subject: lat } }]
+                    imports: [{ service: { account: A, subject: work }, to: lat }] }
+                }""";
+        try (TestServer server = TestServer.start(conf);
+                JetStreamWire client = wire(server, "a")) {
+            int work = client.listen("work");
+
+            client.post("lat", "x");
+
+            assertThat(client.next(work).json().path("status").asInt()).isEqualTo(400);
+            assertThat(client.next(work).payload()).isEqualTo("x");
+            client.expectNothing(work);
         }
     }
 
@@ -126,6 +170,14 @@ class ServiceImportsTest {
 
             assertThat(worker.ask("$JS.hub.API.STREAM.NAMES", "").payload()).contains("[\"S\"]");
             assertThat(other.ask("$JS.hub.API.STREAM.NAMES", "").payload()).contains("10039");
+
+            int audits = owner.listen("$JS.EVENT.ADVISORY.API");
+            worker.api("STREAM.INFO.S", "");
+            JsonNode client = Stream.generate(() -> owner.next(audits).json().path("client"))
+                    .filter(each -> each.path("acc").asString().equals("WORK"))
+                    .findFirst()
+                    .orElseThrow();
+            assertThat(client.propertyNames()).doesNotContain("user", "host");
         }
     }
 }

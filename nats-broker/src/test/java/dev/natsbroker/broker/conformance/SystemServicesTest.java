@@ -314,6 +314,12 @@ class SystemServicesTest {
     }
 
     @Test
+    void shouldSayWhyAnAccountHasNoFiguresOfJetStream() {
+        assertThat(ask(operator, "ACCOUNT.A.JSZ", "").at("/error/description").asString())
+                .isEqualTo("jetstream not enabled");
+    }
+
+    @Test
     void shouldCompressLargeAnswers() throws IOException {
         RawClient client = server.connect("\"user\":\"s\"", "\"pass\":\"s\"", "\"headers\":true");
         String accept = "NATS/1.0\r\nAccept-Encoding: gzip\r\n\r\n";

@@ -60,12 +60,11 @@ final class RestoreChecks {
      * been lowered below those that existed.
      */
     static void requireAllowed(Map<String, ConsumerArchive> consumers, StreamConfig stream, JetStreamAccount account) {
-        AccountResources resources = account.resources();
-        ServerLimits limits = StreamRules.limitsOf(account, resources.limitsOf(stream.numReplicas()));
         List<ConsumerConfig> accepted = new ArrayList<>();
         for (Map.Entry<String, ConsumerArchive> consumer : consumers.entrySet()) {
-            ConsumerConfig config = consumer.getValue().config();
+            ConsumerConfig config = inKnownTier(consumer.getValue().config(), stream, account);
             try {
+                ServerLimits limits = StreamRules.limitsOf(account, ConsumerChecks.limitsOf(config, stream, account));
                 requireValid(consumer.getKey(), config, stream, limits);
                 ConsumerChecks.requirePlaceInTier(config, accepted, stream, account);
                 accepted.add(config);
@@ -73,6 +72,13 @@ final class RestoreChecks {
                 throw refusal("failed to add consumer " + Subjects.quote(consumer.getKey()) + ": " + e.error());
             }
         }
+    }
+
+    /** A consumer whose own tier the account lacks counts in that of its stream: the archive may be of another account. */
+    private static ConsumerConfig inKnownTier(ConsumerConfig config, StreamConfig stream, JetStreamAccount account) {
+        return account.resources().limits().tiers().containsKey("R" + config.replicasIn(stream))
+                ? config
+                : config.toBuilder().numReplicas(stream.numReplicas()).build();
     }
 
     private static void requireValid(String name, ConsumerConfig config, StreamConfig stream, ServerLimits limits) {
