@@ -205,6 +205,11 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
         return router;
     }
 
+    /** The source of randomness of this loop. */
+    public RandomGenerator random() {
+        return router().random();
+    }
+
     SpareChunks spareChunks() {
         return spareChunks;
     }

@@ -43,7 +43,7 @@ final class SocketDialer {
         if (loops.resources().isDisposed()) {
             return; // the broker stops, and some loops have ended already
         }
-        InetAddress address = untried.remove(loop.router().random().nextInt(untried.size()));
+        InetAddress address = untried.remove(loop.random().nextInt(untried.size()));
         TcpClient.create(ConnectionProvider.newConnection())
                 .doOnChannelInit(loops.sockets().tracker())
                 .runOn(loops.resources(), loops.preferNative())
