@@ -39,6 +39,20 @@ class LeafImportsTest {
     }
 
     @Test
+    void shouldPassOverAQueueMemberThatMayNotHaveTheImportedSubject() {
+        leaf.send("LS+ a.news.* q 1\r\n").sync();
+        try (LeafPeer other = LeafPeer.join(server, "M", ",\"user\":\"a\",\"pass\":\"p\"")) {
+            other.send("LS+ news.* q 1\r\n").sync();
+
+            publisher.send("PUB news.secret 0\r\n\r\n".repeat(40));
+
+            assertThat(other.linesUntilPong())
+                    .filteredOn(line -> line.startsWith("LMSG"))
+                    .hasSize(40);
+        }
+    }
+
+    @Test
     void shouldSendAMessageOnceUnderTheImportedSubject() {
         leaf.send("LS+ a.news.1\r\nLS+ a.>\r\nLS+ a.news.* q 1\r\n").sync();
 

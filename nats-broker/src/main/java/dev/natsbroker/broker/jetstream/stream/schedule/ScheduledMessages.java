@@ -46,6 +46,7 @@ public final class ScheduledMessages implements MessageSchedules {
     private Timers.@Nullable Timer timer;
     private long timerNanos;
     private boolean recovered;
+    private boolean scanning;
     private boolean closed;
 
     /** The schedules of {@code stream}; to be installed before it starts. */
@@ -66,7 +67,9 @@ public final class ScheduledMessages implements MessageSchedules {
         NewMessage target = incoming.message();
         take(sequence, target.timeNanos, subjectOf(target), incoming.headers());
         end(sequence, incoming.headers());
-        arm();
+        if (!scanning) { // the table may still hold a schedule that a later message cancels
+            arm();
+        }
     }
 
     /** Removes the schedule that has fired for the last time with this message, or that it cancels. */
@@ -162,7 +165,8 @@ public final class ScheduledMessages implements MessageSchedules {
             }
             sequence = store.nextMatching(SubjectFilter.ALL, sequence + 1);
         }
-        if (sequence > 0) {
+        scanning = sequence > 0;
+        if (scanning) {
             long next = sequence;
             stream.services().lane().executeNext(() -> scan(next));
         } else {
