@@ -2,6 +2,7 @@ package dev.natsbroker.broker;
 
 import dev.natsbroker.broker.config.EngineOptions;
 import dev.natsbroker.broker.lane.Lane;
+import dev.natsbroker.broker.monitoring.ProcessFigures;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.transport.EventLoops;
 import dev.natsbroker.broker.transport.Network;
@@ -63,6 +64,11 @@ class Machine {
         executor.allowCoreThreadTimeOut(true);
         executor.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // the server stops
         return executor;
+    }
+
+    /** The memory and processor time that the server reports to others. */
+    ProcessFigures process() {
+        return ProcessFigures.ofThisProcess();
     }
 
     private static ThreadFactory daemons(String name) {

@@ -39,6 +39,7 @@ record SystemService(SystemServices services, ExecutorService worker) implements
                 log,
                 () -> pages.pagesOf(view, log),
                 new Nuid(random)::next,
+                machine.process(),
                 administration);
         services.start();
         return new SystemService(services, worker);

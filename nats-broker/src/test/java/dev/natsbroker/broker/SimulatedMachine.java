@@ -4,6 +4,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.EngineOptions;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.lane.Lane;
+import dev.natsbroker.broker.monitoring.ProcessFigures;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.transport.Network;
@@ -46,6 +47,12 @@ public final class SimulatedMachine extends Machine {
     Lane lane(String name, BrokerClock clock, Consumer<Throwable> onFailure) {
         control = Lane.on(host.thread(name), name, clock, onFailure);
         return control;
+    }
+
+    /** Servers send these figures to each other, and a seed has to repeat every byte. */
+    @Override
+    ProcessFigures process() {
+        return new ProcessFigures(() -> 0, () -> 0, () -> 1, () -> 0);
     }
 
     @Override

@@ -23,6 +23,7 @@ public final class ProcessFigures {
     private final LongSupplier nanoTime;
     private final LongSupplier cpuNanos;
     private final LongSupplier ageNanos;
+    private final LongSupplier residentBytes;
     private final AtomicReference<@Nullable Sample> last = new AtomicReference<>();
 
     /**
@@ -33,6 +34,13 @@ public final class ProcessFigures {
      * @param ageNanos time since the process began
      */
     ProcessFigures(LongSupplier nanoTime, LongSupplier cpuNanos, LongSupplier ageNanos) {
+        this(nanoTime, cpuNanos, ageNanos, ProcessFigures::residentBytesOfThisProcess);
+    }
+
+    /** The same for a process that is not this one. */
+    public ProcessFigures(
+            LongSupplier nanoTime, LongSupplier cpuNanos, LongSupplier ageNanos, LongSupplier residentBytes) {
+        this.residentBytes = residentBytes;
         this.nanoTime = nanoTime;
         this.cpuNanos = cpuNanos;
         this.ageNanos = ageNanos;
@@ -54,6 +62,10 @@ public final class ProcessFigures {
 
     /** Resident memory in bytes; where the system does not tell, the memory of the heap. */
     public long residentBytes() {
+        return residentBytes.getAsLong();
+    }
+
+    private static long residentBytesOfThisProcess() {
         if (Files.isReadable(STATUS)) {
             try {
                 return residentBytes(Files.readString(STATUS));

@@ -19,9 +19,11 @@ final class ServerFigures {
     private final EventWriter events;
     private final Supplier<Pages> pages;
     private final KnownServers servers;
-    private final ProcessFigures process = ProcessFigures.ofThisProcess();
+    private final ProcessFigures process;
 
-    ServerFigures(BrokerView view, EventWriter events, Supplier<Pages> pages, KnownServers servers) {
+    ServerFigures(
+            BrokerView view, EventWriter events, Supplier<Pages> pages, KnownServers servers, ProcessFigures process) {
+        this.process = process;
         this.servers = servers;
         this.view = view;
         this.events = events;

@@ -12,6 +12,7 @@ import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.Pages;
+import dev.natsbroker.broker.monitoring.ProcessFigures;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -97,6 +98,7 @@ public final class SystemServices {
             ServerLog log,
             Supplier<Pages> pages,
             Supplier<String> ids,
+            ProcessFigures process,
             Administration administration) {
         this.view = view;
         this.ways = ways;
@@ -106,7 +108,7 @@ public final class SystemServices {
         this.traces = new TraceReporter(view, server, ways, log);
         EventWriter writer = new EventWriter(view, server, ids);
         this.servers = new KnownServers(view, ways.lane());
-        ServerFigures figures = new ServerFigures(view, writer, pages, servers);
+        ServerFigures figures = new ServerFigures(view, writer, pages, servers, process);
         AccountRegistry accounts = administration.accounts();
         this.aboutClaims = accounts == null ? List.of() : accounts.requests();
         this.answers = new SystemAnswers(
