@@ -4,13 +4,8 @@ import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.jetstream.info.ApiBacklog;
 import dev.natsbroker.broker.jetstream.info.PeerInfo;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
-import dev.natsbroker.broker.jetstream.replica.CheckpointStatus;
-import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
-import dev.natsbroker.broker.json.GoTime;
 import dev.natsbroker.broker.json.OmitEmpty;
-import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * The meta group as {@code /jsz} and {@code /varz} show it.
@@ -36,32 +31,7 @@ public record MetaCluster(
         int pending,
         int pendingRequests,
         int pendingInfos,
-        Snapshot snapshot) {
-    /**
-     * A checkpoint.
-     *
-     * @param pendingEntries how many entries of the log came after it
-     * @param pendingSize their bytes
-     * @param lastTime Go's zero time if there was none since the server's start
-     * @param lastDuration in nanoseconds
-     */
-    public record Snapshot(
-            long pendingEntries,
-            long pendingSize,
-            Instant lastTime,
-            @OmitEmpty long lastDuration) {
-        private static final Snapshot NONE = new Snapshot(0, 0, GoTime.ZERO, 0);
-
-        private static Snapshot of(ReplicaStatus replica) {
-            CheckpointStatus last = replica.checkpoint();
-            return new Snapshot(
-                    Math.max(0, replica.applied() - last.index()),
-                    last.bytesSince(),
-                    Objects.requireNonNullElse(last.time(), GoTime.ZERO),
-                    last.nanos());
-        }
-    }
-
+        MetaSnapshot snapshot) {
     static MetaCluster of(ClusterFigures figures, ApiBacklog backlog) {
         ClusterFigures.Group meta = figures.meta();
         String leader = meta == null ? "" : meta.leader();
@@ -76,7 +46,7 @@ public record MetaCluster(
                 backlog.waiting(),
                 backlog.waitingRequests(),
                 backlog.waitingInfos(),
-                meta == null ? Snapshot.NONE : Snapshot.of(meta.status()));
+                meta == null ? MetaSnapshot.NONE : MetaSnapshot.of(meta.status()));
     }
 
     /** As in a server's statistics, where only the leader lists the others: tools report a replica that is not called current. */
