@@ -22,11 +22,20 @@ public record ClaimsCheck(List<String> trusted, BrokerOptions options) {
      */
     public void requireUpdate(@Nullable String account, String text) {
         Token token = Token.readAccount(account, text);
-        AccountRules.requireKept(token, new VerifiedTokens());
-        requireUsableMappings(AccountReader.read(token));
+        requireValidClaims(token);
         if (options.accounts().containsKey(token.subject()) && !trusted.contains(token.issuer())) {
             throw new IllegalArgumentException("the server does not trust the issuer " + token.issuer()
                     + ": sign the account with a signing key of the operator in the server's configuration");
+        }
+    }
+
+    private static void requireValidClaims(Token token) {
+        try {
+            UpdateRules.requireKept(token.nats());
+            AccountRules.requireKept(token, new VerifiedTokens());
+            requireUsableMappings(AccountReader.read(token));
+        } catch (IllegalArgumentException e) {
+            throw new InvalidClaimsException(token.subject(), String.valueOf(e.getMessage()), e);
         }
     }
 

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.json.JsonWritable;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.jwt.AccountRegistry;
 import dev.natsbroker.broker.jwt.ClaimsCheck;
+import dev.natsbroker.broker.jwt.InvalidClaimsException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -62,6 +63,8 @@ final class ClaimsServices {
             check().requireUpdate(account, text);
             AccountRegistry.Update update = accounts.update(account, text);
             return encode("data", new Done(update.account(), OK, update.result()));
+        } catch (InvalidClaimsException e) {
+            return encode("error", new Failed(e.account(), FAILED, "jwt validation failed - " + e.getMessage()));
         } catch (IllegalArgumentException e) {
             String shown = account == null ? NO_ACCOUNT : account;
             return encode("error", new Failed(shown, FAILED, "jwt update resulted in error - " + e.getMessage()));

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.natsbroker.broker.auth.NKey;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -18,10 +20,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Exports and imports of an operator's accounts that overlap. In claims {@code '} stands for {@code "}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SignedSharingTest {
+    private Path folder;
     private OperatedServer operated;
 
     @BeforeAll
-    void start(@TempDir Path folder) {
+    void start(@TempDir Path accounts) {
+        folder = accounts;
         operated = new OperatedServer(full(folder));
     }
 
@@ -37,9 +41,9 @@ class SignedSharingTest {
             'token_req':false | 'token_req':true           | false
             'token_req':false | 'account_token_position':2 | false
             """)
-    void shouldLetTheNarrowExportDecide(String wide, String narrow, boolean isImported) {
+    void shouldLetTheNarrowExportDecide(String wide, String narrow, boolean isImported) throws IOException {
         assumeFalse(TestServer.isReference(), "nats-server refuses an account whose exports contain each other");
-        NKey exporter = account("'exports':[" + export("svc.>", wide) + ',' + export("svc.admin", narrow) + "]");
+        NKey exporter = stored("'exports':[" + export("svc.>", wide) + ',' + export("svc.admin", narrow) + "]");
         NKey importer = account("'imports':[" + imported(exporter, "svc.admin", "admin") + "]");
 
         assertThat(arrivals(importer, "admin", exporter)).hasSize(isImported ? 1 : 0);
@@ -67,10 +71,10 @@ class SignedSharingTest {
     }
 
     @Test
-    void shouldKeepTheFirstServiceOfAnAccountUnderOneSubject() {
+    void shouldKeepTheFirstServiceOfAnAccountUnderOneSubject() throws IOException {
         assumeFalse(TestServer.isReference(), "nats-server refuses the whole account");
         NKey exporter = exporter();
-        NKey importer = account(
+        NKey importer = stored(
                 "'imports':[" + imported(exporter, "svc.a", "one") + ',' + imported(exporter, "svc.b", "one") + "]");
 
         assertThat(arrivals(importer, "one", exporter)).containsExactly("svc.a");
@@ -83,6 +87,17 @@ class SignedSharingTest {
     private NKey account(String nats) {
         NKey account = Tokens.key(NKey.Type.ACCOUNT);
         operated.push(account, nats);
+        return account;
+    }
+
+    /** An account that the server finds in its folder, since it would refuse the update. */
+    private NKey stored(String nats) throws IOException {
+        NKey account = Tokens.key(NKey.Type.ACCOUNT);
+        operated.close();
+        Files.writeString(
+                folder.resolve(account.publicKey() + ".jwt"),
+                Tokens.account(OperatedServer.OPERATOR, account, "", nats));
+        operated = new OperatedServer(full(folder));
         return account;
     }
 
