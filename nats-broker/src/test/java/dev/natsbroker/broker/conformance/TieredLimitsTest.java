@@ -100,6 +100,33 @@ class TieredLimitsTest {
     }
 
     @Test
+    void shouldStoreNothingWhileTheTierOfAStreamIsTakenAway() {
+        try (JetStreamWire js = connect(TIERED)) {
+            assertThat(errorOf(js, "s", "")).isZero();
+
+            update(limits(tier("R3", 9)));
+
+            assertThat(js.ask("s", "x").json().at("/error/err_code").asInt(0)).isEqualTo(10120);
+            JsonNode lost = js.apiJson("INFO", "").at("/tiers/R1");
+            assertThat(lost.path("streams").asInt(0)).isOne();
+            assertThat(lost.at("/limits/max_memory").asInt(-1)).isZero();
+
+            update(limits(tier("R1", 2)));
+
+            assertThat(js.ask("s", "x").json().path("seq").asInt(0)).isOne();
+        }
+    }
+
+    private void update(String limits) {
+        try (JetStreamWire system = connect(SYSTEM)) {
+            String subject = "$SYS.REQ.ACCOUNT." + TIERED.publicKey() + ".CLAIMS.UPDATE";
+            JsonNode answer = system.ask(subject, Tokens.account(OPERATOR, TIERED, "", limits))
+                    .json();
+            assertThat(answer.has("data")).as("%s", answer).isTrue();
+        }
+    }
+
+    @Test
     void shouldRefuseStreamsWithoutATier() {
         JetStreamWire js = connect(REPLICATED);
 

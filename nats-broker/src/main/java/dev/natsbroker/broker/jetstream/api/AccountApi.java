@@ -18,8 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Tells an account what it uses and may use. Called on the control lane. */
 final class AccountApi {
-    /** What stands in the place of an account's limits if each tier has its own. */
+    /** What stands in the place of an account's limits if each tier has its own, and of those of a tier that it has lost. */
     private static final AccountLimits OF_TIERS = new AccountLimits(0, 0, 0, 0, 0, 0, 0, false);
+
+    private static final List<String> TIERS = List.of("R1", "R2", "R3", "R4", "R5");
 
     private final ApiContext context;
 
@@ -47,6 +49,9 @@ final class AccountApi {
         JetStreamAccountOptions limits = request.account().resources().limits();
         Map<String, AccountTier> tiers = new TreeMap<>();
         limits.tiers().forEach((name, tier) -> tiers.put(name, meter.read(name, limits(tier))));
+        if (!tiers.isEmpty()) {
+            addLostTiers(tiers, meter);
+        }
         AccountInfo info = new AccountInfo(
                 meter.read(null, tiers.isEmpty() ? limits(limits) : OF_TIERS),
                 Objects.requireNonNullElse(context.options().domain(), ""),
@@ -54,6 +59,16 @@ final class AccountApi {
                 tiers);
         return CompletableFuture.completedFuture(
                 ApiResponse.of("account_info_response").inline(info).build());
+    }
+
+    /** The owner has to see what is left in a tier that was taken away. */
+    private static void addLostTiers(Map<String, AccountTier> tiers, Meter meter) {
+        for (String name : TIERS) {
+            tiers.computeIfAbsent(name, lost -> {
+                AccountTier left = meter.read(lost, OF_TIERS);
+                return left.streams() > 0 || left.consumers() > 0 ? left : null;
+            });
+        }
     }
 
     /** All streams of a lone server belong to the tier of those with one replica. */

@@ -191,8 +191,8 @@ final class CatalogApi {
         return new AccountApi(context).info(request, (name, limits) -> {
             Tier tier = new Tier(account.resources().limits(), name == null ? 0 : replicasOf(name));
             return new AccountTier(
-                    tier.used(usage, true),
-                    tier.used(usage, false),
+                    tier.stored(usage, true),
+                    tier.stored(usage, false),
                     tier.maxBytes(streams, true),
                     tier.maxBytes(streams, false),
                     tier.count(streams),

@@ -6,12 +6,15 @@ import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What an account uses and may use. Usage and the number of consumers are thread-safe; reservations are made on the control lane.
  */
 public final class AccountResources {
+    private static final int REPLICAS_MAX = 5;
+
     private final StorageUsage usage;
     private final StorageUsage server;
     private final AccountTotals totals;
@@ -19,11 +22,22 @@ public final class AccountResources {
     private volatile JetStreamAccountOptions limits;
     private volatile @Nullable ClusterShare share;
 
+    /** A bit for each number of replicas that has no tier, so that no name is made for each message. */
+    private volatile int missingTiers;
+
     AccountResources(JetStreamAccountOptions limits, StorageUsage server) {
         this.limits = limits;
+        this.missingTiers = missingTiersOf(limits);
         this.server = server;
         this.usage = new StorageUsage(limits.maxMemoryBytes(), limits.maxFileBytes());
         this.totals = new AccountTotals(usage);
+    }
+
+    private static int missingTiersOf(JetStreamAccountOptions limits) {
+        return IntStream.rangeClosed(1, REPLICAS_MAX)
+                .filter(replicas -> !limits.tiers().isEmpty() && !limits.tiers().containsKey("R" + replicas))
+                .map(replicas -> 1 << replicas)
+                .sum();
     }
 
     /** The limits in force. */
@@ -34,6 +48,7 @@ public final class AccountResources {
     /** Changes the limits; what is beyond them stays. */
     public void limits(JetStreamAccountOptions newLimits) {
         this.limits = newLimits;
+        this.missingTiers = missingTiersOf(newLimits);
         usage.limit(newLimits.maxMemoryBytes(), newLimits.maxFileBytes());
     }
 
@@ -70,6 +85,9 @@ public final class AccountResources {
 
     /** Why {@code bytes} more cannot be stored in a stream with so many replicas, or null if they can. Any thread. */
     public StreamHost.@Nullable Refusal roomFor(boolean memory, long bytes, int replicas) {
+        if ((missingTiers & 1 << replicas) != 0) {
+            return StreamHost.Refusal.NO_TIER;
+        }
         ClusterShare known = share;
         if (known == null ? !usage.hasRoomFor(memory, bytes) : !known.hasRoomFor(usage, memory, bytes, replicas)) {
             return StreamHost.Refusal.ACCOUNT;

@@ -45,6 +45,11 @@ public record Tier(JetStreamAccountOptions limits, int replicas) {
                 .sum();
     }
 
+    /** What all their replicas hold: an account's info shows that, although the limit of a tier counts a stream once. */
+    public long stored(List<Usage> usage, boolean memory) {
+        return used(usage, memory) * Math.max(1, replicas);
+    }
+
     /** How many consumers they have. */
     public int consumers(List<Usage> usage) {
         return usage.stream()

@@ -84,4 +84,20 @@ class ClusteredConsumersTest {
         assertThat(tiers.at("/R1/consumers").asInt()).isEqualTo(2);
         assertThat(tiers.at("/R3/consumers").asInt()).isOne();
     }
+
+    @Test
+    void shouldShowWhatAllReplicasOfATierHold() {
+        start(consumers(2).withTiers(Map.of("R3", consumers(1))));
+        cluster.client.gather("s", "payload", any -> true);
+
+        JsonNode info = cluster.client.insist(
+                "INFO", "", answer -> answer.path("storage").asLong() > 0);
+
+        long bytes = cluster.client
+                .insist("STREAM.INFO.s", "", answer -> answer.has("state"))
+                .at("/state/bytes")
+                .asLong();
+        assertThat(info.at("/tiers/R3/storage").asLong()).isEqualTo(3 * bytes);
+        assertThat(info.path("tiers").propertyNames()).containsExactly("R3");
+    }
 }

@@ -44,9 +44,7 @@ final class BatchCommit {
         long size = stream.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
         StreamHost.Refusal noRoom = stream.usage().roomFor(size);
         if (noRoom != null) {
-            return noRoom == StreamHost.Refusal.SERVER
-                    ? JetStreamError.INSUFFICIENT_RESOURCES.toError()
-                    : JetStreamError.ACCOUNT_RESOURCES_EXCEEDED.toError();
+            return noRoom.error().toError();
         }
         return config.maxMsgSize() >= 0 && incoming.size() > config.maxMsgSize()
                 ? JetStreamError.STREAM_MESSAGE_EXCEEDS_MAXIMUM.toError()
@@ -84,6 +82,7 @@ final class BatchCommit {
 
     private @Nullable ApiError check(AtomicBatch batch) {
         checks.begin();
+        long bytes = 0;
         for (StagedMessage staged : batch.messages) {
             staged.show(current);
             if (current.headers().hasValue(PublishHeader.EXPECTED_LAST_MSG_ID)) {
@@ -95,8 +94,18 @@ final class BatchCommit {
                 return refusal;
             }
             staged.keepHeaders(current);
+            NewMessage message = current.message();
+            bytes += stream.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
         }
-        return null;
+        return roomForAll(bytes);
+    }
+
+    /** Each message had room by itself when it came. Together they let the stream grow up to its {@code max_bytes} at most. */
+    private @Nullable ApiError roomForAll(long bytes) {
+        long max = stream.config().maxBytes();
+        StreamHost.Refusal noRoom = stream.usage()
+                .roomFor(max > 0 ? Math.min(bytes, max - stream.store().bytes()) : bytes);
+        return noRoom == null ? null : noRoom.error().toError();
     }
 
     /** Returns the last sequence, 0 if the device got full: then nothing of the batch stays, and nothing else has changed. */

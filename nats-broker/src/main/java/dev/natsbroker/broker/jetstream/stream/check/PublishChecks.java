@@ -221,14 +221,14 @@ public final class PublishChecks {
         NewMessage message = incoming.message();
         StreamHost.Refusal noRoom = stream.usage().roomFor(size);
         if (noRoom == StreamHost.Refusal.SERVER) {
-            return refuse(JetStreamError.INSUFFICIENT_RESOURCES);
+            return refuse(noRoom.error());
         }
         if (config.retention() == RetentionPolicy.INTEREST
                 && !stream.isWanted(message.subject, message.subjectOffset, message.subjectLength)) {
             return Verdict.SKIP;
         }
-        if (noRoom == StreamHost.Refusal.ACCOUNT) {
-            return refuse(JetStreamError.ACCOUNT_RESOURCES_EXCEEDED);
+        if (noRoom != null) {
+            return refuse(noRoom.error());
         }
         if (incoming.headers().hasValue(PublishHeader.TTL) && !takeTtl(incoming, config)) {
             return refuse(JetStreamError.MESSAGE_TTL_INVALID);

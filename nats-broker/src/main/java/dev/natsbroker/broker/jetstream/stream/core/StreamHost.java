@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
@@ -95,9 +96,22 @@ public interface StreamHost {
 
     /** Reasons to refuse a message for lack of space. */
     enum Refusal {
-        /** The account's limit is reached: error 10002. */
-        ACCOUNT,
-        /** The server's limit is reached: error 10023. */
-        SERVER
+        /** The account's limit is reached. */
+        ACCOUNT(JetStreamError.ACCOUNT_RESOURCES_EXCEEDED),
+        /** The account has lost the tier of the stream. */
+        NO_TIER(JetStreamError.NO_LIMITS),
+        /** The server's limit is reached. */
+        SERVER(JetStreamError.INSUFFICIENT_RESOURCES);
+
+        private final JetStreamError error;
+
+        Refusal(JetStreamError error) {
+            this.error = error;
+        }
+
+        /** What the publisher is told. */
+        public JetStreamError error() {
+            return error;
+        }
     }
 }
