@@ -6,9 +6,11 @@ import dev.natsbroker.broker.jetstream.model.DeliverPolicy;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.model.StreamSource;
+import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
+import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.jetstream.stream.message.DeliveryReply;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
@@ -16,6 +18,7 @@ import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
 import dev.natsbroker.broker.message.Message;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Makes a stream the copy of another one: same sequences, same times; what the origin does not have is a gap here. Owned by the lane. */
 final class MirrorLink extends OriginLink {
@@ -103,6 +106,11 @@ final class MirrorLink extends OriginLink {
         incoming.takeCopy(message);
         stripHeaders(incoming);
         transforms.apply(incoming.message(), stream.services().random());
+        StreamHost.Refusal noRoom = roomFor(incoming.message());
+        if (noRoom != null) {
+            failed(noRoom.error().toError());
+            return false;
+        }
         try {
             stream.ingest().append(sequence, delivery.timeNanos(), incoming);
         } catch (StoreFullException e) {
@@ -111,6 +119,15 @@ final class MirrorLink extends OriginLink {
         deliverySequence = number;
         originSequence = sequence;
         return true;
+    }
+
+    /** Why account or server cannot take the copy; null if they can. A mirror that is at its {@code max_bytes} makes room by itself. */
+    private StreamHost.@Nullable Refusal roomFor(NewMessage message) {
+        long size = stream.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
+        StreamHost.Refusal refusal = stream.usage().roomFor(size);
+        long max = stream.config().maxBytes();
+        boolean displaces = max > 0 && stream.store().bytes() + size > max;
+        return displaces && refusal != StreamHost.Refusal.NO_TIER ? null : refusal;
     }
 
     /** What the origin has checked is not checked again. */

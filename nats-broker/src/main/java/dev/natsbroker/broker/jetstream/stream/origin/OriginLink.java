@@ -184,7 +184,8 @@ abstract class OriginLink {
 
     abstract ApiError requiresFlowControl();
 
-    private void failed(ApiError reason) {
+    /** Shows the reason in the stream's info, and tries again after a pause. */
+    final void failed(ApiError reason) {
         error = reason;
         fails++;
         disconnect();
