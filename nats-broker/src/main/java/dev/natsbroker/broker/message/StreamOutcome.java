@@ -6,12 +6,12 @@ import org.jspecify.annotations.Nullable;
  * What a stream does with a message, for its trace.
  *
  * @param stream the name of the stream
- * @param subject the subject that the message is stored under
+ * @param subject the subject that the message is stored under; null if it is refused before that matters
  * @param isUnwanted whether it is not stored because no consumer is interested
  * @param error why it is refused; null if it is not
  */
 public record StreamOutcome(
         String stream,
-        String subject,
+        @Nullable String subject,
         boolean isUnwanted,
         @Nullable String error) {}

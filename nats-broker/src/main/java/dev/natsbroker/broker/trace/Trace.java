@@ -146,7 +146,7 @@ public final class Trace {
         if (outcome != null) {
             TraceEvent event = add("js")
                     .with("stream", outcome.stream())
-                    .withIfGiven("subject", outcome.error() == null ? outcome.subject() : null)
+                    .withIfGiven("subject", outcome.subject())
                     .withIfGiven("error", outcome.error());
             if (outcome.isUnwanted()) {
                 event.with("nointerest", true);

@@ -16,6 +16,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AutoClose;
@@ -284,6 +285,42 @@ class MessageTraceTest {
             assertThat(api.state("J").path("messages").asInt()).isEqualTo(1);
             sender.send("PUB $JS.API.DIRECT.GET.J.k reports 0\r\n\r\n");
             assertThat(watcher.next()).contains(DISABLED).doesNotContain(TRACED);
+        }
+    }
+
+    @Test
+    void shouldSayWhyAStreamRefuses(@TempDir Path store) {
+        Map<String, String> errors = Map.of(
+                "Nats-Expected-Last-Sequence: 10",
+                "error=last sequence mismatch: 10 vs 1",
+                "Nats-Expected-Last-Subject-Sequence: 9",
+                "error=last sequence by subject mismatch: 9 vs 1",
+                "Nats-Expected-Last-Msg-Id: z",
+                "error=last msgid mismatch: \"z\" vs \"a\"",
+                "Nats-TTL: 1s",
+                "error=message TTL disabled",
+                "Nats-Rollup: all",
+                "error=rollup not permitted",
+                "Nats-Incr: 1",
+                "error=message counters is disabled (10168)",
+                "Long: " + "x".repeat(300),
+                "error=maximum payload exceeded",
+                "Short: x",
+                "subject=j error=maximum messages exceeded");
+        try (TestServer storing = TestServer.start(
+                        "jetstream { store_dir: \"" + store + "\" }", "authorization { user: a, password: p }");
+                JetStreamWire api = new JetStreamWire(storing, "\"user\":\"a\",\"pass\":\"p\",\"headers\":true");
+                TraceClient sender = new TraceClient(storing, "a");
+                TraceClient watcher = new TraceClient(storing, "a", "reports")) {
+            api.stream("J", "'subjects':['j'],'storage':'memory','max_msg_size':300,'max_msgs':1,'discard':'new'");
+            sender.publish("j", TRACED, "Nats-Msg-Id: a");
+            assertThat(watcher.events()).endsWith("js stream=J subject=j");
+
+            errors.forEach((header, error) -> {
+                sender.publish("j", TRACED, header);
+
+                assertThat(watcher.events()).endsWith("js stream=J " + error);
+            });
         }
     }
 

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.check.PublishChecks;
+import dev.natsbroker.broker.jetstream.stream.check.TraceErrors;
 import dev.natsbroker.broker.jetstream.stream.core.BatchIntake;
 import dev.natsbroker.broker.jetstream.stream.core.Intake;
 import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
@@ -111,13 +112,16 @@ public final class Ingest implements Intake {
         transform(incoming);
         PublishChecks.Verdict verdict = checks.check(incoming);
         String error = switch (verdict) {
-            case REFUSE -> checks.error().description();
+            case REFUSE -> TraceErrors.textOf(checks, incoming, stream);
             case DUPLICATE -> "msgid is duplicate";
             case STORE, SKIP -> null;
         };
         NewMessage target = incoming.message();
         String subject = new String(target.subject, target.subjectOffset, target.subjectLength, StandardCharsets.UTF_8);
-        return new StreamOutcome(stream.config().name(), subject, verdict == PublishChecks.Verdict.SKIP, error);
+        boolean showsSubject =
+                error == null || verdict == PublishChecks.Verdict.REFUSE && TraceErrors.showsSubject(checks.error());
+        return new StreamOutcome(
+                stream.config().name(), showsSubject ? subject : null, verdict == PublishChecks.Verdict.SKIP, error);
     }
 
     /** Refuses a client's message because too much is waiting. */
