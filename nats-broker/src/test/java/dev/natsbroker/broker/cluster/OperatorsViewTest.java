@@ -249,6 +249,25 @@ class OperatorsViewTest {
                         .equals("Kicked"));
     }
 
+    @Test
+    void shouldTellOnALeafNodeOfItsConnectionToTheHub() {
+        NatsBroker hub = hub();
+        String remote = "{url: \"nats://a:p@127.0.0.1:"
+                + Objects.requireNonNull(hub.leafNodeUri()).getPort() + "\", account: A}";
+        NatsBroker leaf = servers.start("L", ACCOUNTS + "leafnodes { remotes: [" + remote + "] }");
+        Await.until("the connection", () -> leafNodeIn(leaf, "{'acc':'A'}").has("cid"));
+
+        try (RawClient operator = connect(leaf, "s")) {
+            operator.send("SUB $SYS.ACCOUNT.A.DISCONNECT 1\r\n").expectSilenceUntilPong();
+            ask(leaf, "KICK", "{'cid':" + leafNodeIn(leaf, "{'acc':'A'}").path("cid") + "}");
+
+            assertThat(operator.readLine()).startsWith("MSG $SYS.ACCOUNT.A.DISCONNECT ");
+            JsonNode event = JSON.readTree(operator.readLine());
+            assertThat(event.at("/client/kind").asString()).isEqualTo("Leafnode");
+            assertThat(event.path("reason").asString()).isEqualTo("Kicked");
+        }
+    }
+
     private static JsonNode leafNodeIn(NatsBroker server, String options) {
         return ask(server, "CONNZ", options)
                 .at("/data/connections")

@@ -12,7 +12,7 @@ import dev.natsbroker.broker.protocol.CloseReason;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the {@link LeafWatcher} of one leaf node that has connected to this server. Owned by the connection's event loop. */
+/** Tells the {@link LeafWatcher} of one leaf node connection. Owned by the connection's event loop. */
 final class LeafEvents {
     private final PeerConnection connection;
     private final LeafNodes nodes;
@@ -26,6 +26,12 @@ final class LeafEvents {
 
     void loggedIn(PeerInfo said, UserIdentity user) {
         origin = describe(said, user.accountName(), user.name(), user.signed());
+        nodes.watcher().loggedIn(origin);
+    }
+
+    /** This server has logged in at the other one, for its own {@code account}. */
+    void bound(Account account) {
+        origin = describe(PeerInfo.empty(), account.name(), null, null);
         nodes.watcher().loggedIn(origin);
     }
 

@@ -21,6 +21,7 @@ final class SolicitedLeafNode extends LeafNode {
     private static final int NO_LIMIT = -1;
 
     private final LeafRemote remote;
+    private final LeafEvents events;
     /** The first INFO of the other server; null before it has come. */
     private @Nullable PeerInfo first;
 
@@ -30,6 +31,7 @@ final class SolicitedLeafNode extends LeafNode {
     SolicitedLeafNode(PeerConnection connection, LeafNodes nodes, LeafRemote remote) {
         super(connection, nodes);
         this.remote = remote;
+        this.events = new LeafEvents(connection, nodes);
     }
 
     LeafRemote remote() {
@@ -144,6 +146,7 @@ final class SolicitedLeafNode extends LeafNode {
         List<String> apart =
                 extension.keptApart(remote.account(), extension.answered(said, remote.account(), asksToExtend));
         nodes().tryCount(remote.account(), NO_LIMIT);
+        events.bound(remote.account());
         establish(new LeafPeer(
                 said,
                 origin,
@@ -181,6 +184,12 @@ final class SolicitedLeafNode extends LeafNode {
             postpone(LeafNodes.LONG_PAUSE_NANOS);
             connection().close(CloseReason.DUPLICATE_ROUTE);
         }
+    }
+
+    @Override
+    public void ended(CloseReason reason) {
+        events.ended(reason);
+        super.ended(reason);
     }
 
     @Override
