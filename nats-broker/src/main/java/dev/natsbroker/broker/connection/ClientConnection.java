@@ -399,9 +399,13 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
         return session.permissions();
     }
 
-    /** Asks the client to look for another server. Any thread may call it. */
-    public void requestDeparture() {
+    /** Asks the client to look for another server. Returns false if it would not understand that. Any thread may call it. */
+    public boolean requestDeparture() {
+        if (!session.takesInfo()) {
+            return false;
+        }
         loop.run(session::announceDeparture);
+        return true;
     }
 
     /** The session of this connection. */

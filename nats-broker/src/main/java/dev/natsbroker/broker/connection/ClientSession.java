@@ -40,7 +40,7 @@ final class ClientSession implements ClientOperations {
     private boolean connected;
     private boolean connecting;
     /** Whether a PING came after CONNECT: the first one is answered with INFO as well, if the client understands that. */
-    private boolean pinged;
+    private volatile boolean pinged;
 
     private boolean activeInRead;
     private int publishedInRead;
@@ -404,16 +404,21 @@ final class ClientSession implements ClientOperations {
 
     /** Tells a client that understands it that the server's INFO changed. */
     void announceInfo() {
-        if (pinged && options.protocol() >= 1 && !connection.isClosing()) {
+        if (takesInfo() && !connection.isClosing()) {
             settings = connection.settings();
             sendInfo(settings.info(), null);
             connection.flush();
         }
     }
 
+    /** Whether the client reads a further INFO now. Any thread. */
+    boolean takesInfo() {
+        return pinged && options.protocol() >= 1;
+    }
+
     /** Tells a client that understands it to look for another server, as if this one were in lame duck mode. */
     void announceDeparture() {
-        if (pinged && options.protocol() >= 1 && !connection.isClosing()) {
+        if (takesInfo() && !connection.isClosing()) {
             sendInfo(settings.info().inLameDuckMode(), null);
             connection.flush();
         }

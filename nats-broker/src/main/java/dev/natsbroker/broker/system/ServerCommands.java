@@ -41,8 +41,10 @@ final class ServerCommands {
                 if (client == null) {
                     yield Answer.refused("no such client id");
                 }
-                client.requestDeparture();
-                yield Answer.DONE;
+                yield client.requestDeparture()
+                        ? Answer.DONE
+                        : Answer.refused(
+                                "client does not support Lame Duck Mode or is not ready to receive the notification");
             }
             default -> null;
         };

@@ -374,6 +374,20 @@ class SystemServicesTest {
     }
 
     @Test
+    void shouldSayThatAnOldClientCannotBeAskedToLeave() {
+        try (RawClient client = RawClient.dial(server.port())) {
+            long id = client.readInfo().path("client_id").longValue();
+            client.sendConnect("\"user\":\"a\"", "\"pass\":\"a\"", "\"protocol\":0")
+                    .expectSilenceUntilPong();
+
+            JsonNode answer = ask(operator, "SERVER." + serverId() + ".LDM", "{'cid':" + id + '}');
+
+            assertThat(answer.at("/error/description").asString(""))
+                    .startsWith("client does not support Lame Duck Mode");
+        }
+    }
+
+    @Test
     void shouldAnswerManyRequestsInTheirOrder() {
         int[] requests = new int[100];
         for (int i = 0; i < requests.length; i++) {
