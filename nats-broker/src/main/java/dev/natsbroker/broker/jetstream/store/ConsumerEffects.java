@@ -50,6 +50,7 @@ final class ConsumerEffects {
     private int runKind;
     private long runFirst;
     private long runCount;
+    private boolean runMayFall;
 
     boolean isEmpty() {
         return length == 0 && runKind == 0;
@@ -71,12 +72,16 @@ final class ConsumerEffects {
         time = 0;
     }
 
-    /** Adds {@code sequence} to a run of consecutive ones, which may fall when they are {@link #ACKED}: a purge goes backwards. */
-    void run(int kind, long sequence) {
+    /**
+     * Adds {@code sequence} to a run of consecutive ones, which is applied from its lowest sequence on.
+     *
+     * @param mayFall whether the order does not matter in a run that begins here, so that it may grow downwards: a purge goes backwards
+     */
+    void run(int kind, long sequence, boolean mayFall) {
         boolean grows = runKind == kind && runCount < RUN_MAX;
         if (grows && sequence == runFirst + runCount) {
             runCount++;
-        } else if (grows && kind == ACKED && sequence == runFirst - 1) {
+        } else if (grows && runMayFall && sequence == runFirst - 1) {
             runFirst--;
             runCount++;
         } else {
@@ -84,6 +89,7 @@ final class ConsumerEffects {
             runKind = kind;
             runFirst = sequence;
             runCount = 1;
+            runMayFall = mayFall;
         }
     }
 

@@ -89,7 +89,7 @@ public final class ConsumerState implements DurableState {
      */
     public void deliver(long sequence, long time, boolean isAcked) {
         effects.time(time);
-        effects.run(isAcked ? DELIVERED : DONE, sequence);
+        effects.run(isAcked ? DELIVERED : DONE, sequence, false);
         applyDelivered(sequence, time, isAcked);
     }
 
@@ -103,7 +103,8 @@ public final class ConsumerState implements DurableState {
     /** A message needs no further delivery: it is acknowledged, terminated or has left the stream. */
     public void ack(int entry) {
         long sequence = pending.sequence(entry);
-        effects.run(ACKED, sequence);
+        // Beside messages that were given up, the floor depends on the order of the acknowledgements.
+        effects.run(ACKED, sequence, pending.exhaustedCount() == 0);
         applyAcked(entry);
     }
 

@@ -10,7 +10,8 @@ import tools.jackson.core.JsonGenerator;
 
 /**
  * A consumer's state in the JSON of nats-server's archives: what was delivered, what is acknowledged, what is pending since when, and
- * what was delivered again how often. Filled by the reader, or from a state.
+ * what was delivered again how often. A message that was given up is among the latter only, with the number of its deliveries. Filled by the
+ * reader, or from a state.
  */
 public final class ConsumerStateJson implements JsonWritable {
     /** How it is written and read. */
@@ -71,6 +72,12 @@ public final class ConsumerStateJson implements JsonWritable {
                 json.redelivered.put(sequence, messages.deliveries(entry) - 1L);
             }
         }
+        for (int entry = 0; entry < messages.limit(); entry++) {
+            if (messages.isUsed(entry) && !messages.isPending(entry)) {
+                json.redelivered.put(
+                        Long.toUnsignedString(messages.sequence(entry)), (long) messages.deliveries(entry));
+            }
+        }
         return json;
     }
 
@@ -97,14 +104,18 @@ public final class ConsumerStateJson implements JsonWritable {
                 sorted.put(Long.parseLong(sequence), one);
             }
         });
+        redelivered.forEach((key, count) -> {
+            long sequence = Long.parseLong(key);
+            if (count > 0 && sequence > 0 && sequence <= delivered.stream && !pending.containsKey(key)) {
+                sorted.put(sequence, new Pending());
+            }
+        });
         ConsumerSnapshot.Writer writer = new ConsumerSnapshot.Writer(sorted.size());
         writer.head(delivered.consumer, delivered.stream, floor.consumer, floor.stream, 0);
-        sorted.forEach((sequence, one) -> writer.message(
-                sequence,
-                one.sequence,
-                1 + redelivered.getOrDefault(Long.toUnsignedString(sequence), 0L),
-                one.time,
-                0));
+        sorted.forEach((sequence, one) -> {
+            long count = redelivered.getOrDefault(Long.toUnsignedString(sequence), 0L);
+            writer.message(sequence, one.sequence, one.sequence == 0 ? count : count + 1, one.time, 0);
+        });
         return writer.toBytes();
     }
 

@@ -3,12 +3,15 @@ package dev.natsbroker.broker.jetstream.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.natsbroker.broker.json.GoJson;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ConsumerStateTest {
@@ -107,6 +110,43 @@ class ConsumerStateTest {
         assertThat(log.get(1)).hasSizeLessThan(8);
         assertThat(describe(replayed)).isEqualTo(describe(state));
         assertThat(replayed.pending().pendingCount()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 2, 1", "1, 1, 2", "2, 2, 1", "2, 3, 2"})
+    void shouldHaveTheSameFloorOnAReplicaAfterALateAcknowledgement(long exhausted, long first, long second) {
+        ConsumerState state = new ConsumerState();
+        for (int i = 1; i <= 4; i++) {
+            state.deliver(i, 100, true);
+        }
+        state.exhaust(state.pending().find(exhausted));
+
+        state.ack(state.pending().find(first));
+        state.ack(state.pending().find(second));
+        state.log(store);
+
+        ConsumerState replica = new ConsumerState();
+        log.forEach(effect -> replica.apply(effect, 0, effect.length));
+        assertThat(describe(replica)).isEqualTo(describe(state));
+    }
+
+    @Test
+    void shouldKeepInAnArchiveWhatWasGivenUp() {
+        ConsumerState state = new ConsumerState();
+        state.deliver(1, 0, true);
+        state.deliverAgain(state.pending().find(1), 0);
+        state.exhaust(state.pending().find(1));
+        state.deliver(2, 0, true);
+        state.exhaust(state.pending().find(2));
+        state.deliver(3, 100, true);
+        state.deliverAgain(state.pending().find(3), 200);
+
+        String json = new String(GoJson.streamed(ConsumerStateJson.of(state)), StandardCharsets.UTF_8);
+
+        assertThat(json).contains("\"redelivered\":{\"1\":2,\"2\":1,\"3\":1}");
+        assertThat(describe(ConsumerStateJson.read(json.getBytes(StandardCharsets.UTF_8))
+                        .toState()))
+                .isEqualTo(describe(state));
     }
 
     @ParameterizedTest
