@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.api.archive.ArchiveEntry;
 import dev.natsbroker.broker.jetstream.api.archive.ArchiveException;
 import dev.natsbroker.broker.jetstream.api.archive.ArchiveReader;
 import dev.natsbroker.broker.jetstream.engine.ConsumerArchive;
+import dev.natsbroker.broker.jetstream.engine.ConsumerEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamInfos;
 import dev.natsbroker.broker.jetstream.engine.StreamRestore;
@@ -195,6 +196,13 @@ final class RestoreReceiver {
     private CompletableFuture<StreamInfo> announce(StreamEntry entry) {
         return entry.ask(consumers -> {
                     consumers.advisories().publish(AssetAction.ofStream(name, AssetAction.Action.CREATE));
+                    if (entry.account().context().isClustered()) { // a single nats-server does not announce them
+                        for (ConsumerEntry consumer : consumers.all()) {
+                            consumers
+                                    .advisories()
+                                    .publish(AssetAction.ofConsumer(name, consumer.name(), AssetAction.Action.CREATE));
+                        }
+                    }
                     return consumers.whenAllDurable(StreamInfos.of(consumers, false, ""));
                 })
                 .thenCompose(info -> info);

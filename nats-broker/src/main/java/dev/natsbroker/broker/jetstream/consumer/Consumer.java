@@ -94,7 +94,11 @@ public final class Consumer implements StreamListener {
     /** Goes on as a new consumer that has {@linkplain #begin begun}. */
     public void create() {
         start();
-        advisories.created();
+        // A cluster of nats-servers announces the consumers that its meta leader assigns, and direct ones are not among
+        // them.
+        if (!context.config().direct() || context.host.cluster() == null) {
+            advisories.created();
+        }
         if (pause.isActive()) {
             advisories.paused(context.config().pauseUntil());
         }
@@ -436,6 +440,7 @@ public final class Consumer implements StreamListener {
      */
     public long reset(long sequence) {
         long from = new ResetRules(context).check(sequence);
+        acks.settle(); // or an acknowledgement of this batch would count as activity after the reset
         state.start(from, 0);
         context.cursor.moveTo(from);
         redelivery.reset();

@@ -5,6 +5,8 @@ import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.PriorityPolicy;
+import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerStateJson;
 import dev.natsbroker.broker.json.GoTime;
 import dev.natsbroker.broker.message.Message;
@@ -52,6 +54,15 @@ public final class ConsumerEntry {
                 config.toBuilder().pauseUntil(config().pauseUntil()).build();
         save(next); // first: if it fails, nothing has changed
         consumer.update(next);
+    }
+
+    /** If the consumer names its number of replicas, changes that to one that {@code stream} allows. */
+    void followReplicasOf(StreamConfig stream) {
+        int named = config().numReplicas();
+        int allowed = stream.retention() == RetentionPolicy.LIMITS ? config().replicasIn(stream) : stream.numReplicas();
+        if (named != 0 && named != allowed) {
+            update(config().toBuilder().numReplicas(allowed).build());
+        }
     }
 
     private void save(ConsumerConfig config) {

@@ -115,14 +115,14 @@ public final class StreamConsumers {
     /** Lets a consumer continue where it was. */
     void resume(KeptConsumer kept) {
         String name = kept.definition().name();
-        consumers.put(
-                name,
-                entry.account()
-                        .context()
-                        .consumers()
-                        .resume(stream, kept.definition(), kept.state(), kept.store(), () -> idle(name)));
+        ConsumerEntry consumer = entry.account()
+                .context()
+                .consumers()
+                .resume(stream, kept.definition(), kept.state(), kept.store(), () -> idle(name));
+        consumers.put(name, consumer);
         entry.account().resources().addConsumer();
         snapshot = List.copyOf(consumers.values());
+        consumer.followReplicasOf(stream.config()); // the stream may have been scaled while it did not run
     }
 
     /** A future that is completed with {@code value} once the log is durable up to {@code position}; fails if it will not be. */
@@ -321,6 +321,7 @@ public final class StreamConsumers {
                 .stores()
                 .saveConfig(entry.account(), stream, inForce); // if it fails, nothing has changed
         stream.operations().update(config);
+        consumers.values().forEach(consumer -> consumer.followReplicasOf(config));
         advisories.publish(AssetAction.ofStream(entry.name(), AssetAction.Action.MODIFY));
         return stream.operations().whenInForce(true);
     }
