@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -99,18 +98,19 @@ final class CatalogApi {
 
     /** The meta leader restores the stream as a single server does. The cluster then adopts it, and moves it to where it belongs. */
     CompletionStage<ApiResponse> restore(ApiRequest request) {
-        Admission admission = new Admission(meta().catalog(), request.account());
+        StreamKey key = request.stream(STREAM);
+        CompletableFuture<String> origin = inquiries().originOf(key);
         Consumer<StreamConfig> check = config -> {
-            if (admission.find(config.name()) != null) {
+            if (meta().catalog().find(key) != null) {
                 throw JetStreamError.STREAM_NAME_EXIST_RESTORE_FAILED.toException();
             }
-            admission.requirePlace(admission.forCreate(config, false));
+            new StreamDecisions(meta()).requireCreatable(request.account(), config);
         };
-        return new RestoreApi(context)
-                .restore(request, check, (restored, alone) -> adopt(restored, request.stream(STREAM)));
+        return new RestoreApi(context).restore(request, check, (restored, alone) -> adopt(restored, key, origin));
     }
 
-    private CompletableFuture<ApiResponse> adopt(StreamEntry restored, StreamKey key) {
+    private CompletableFuture<ApiResponse> adopt(
+            StreamEntry restored, StreamKey key, CompletableFuture<String> origin) {
         Catalog catalog = meta().catalog();
         return ClusterEndpoints.memberOf(node)
                 .adopt(restored)
@@ -119,8 +119,9 @@ final class CatalogApi {
                     if (!catalog.require(key).created().equals(restored.created())) {
                         throw JetStreamError.STREAM_NAME_EXIST_RESTORE_FAILED.toException();
                     }
-                    // Without enough servers it stays here until there are some.
-                    return new MoveDecisions(meta()).begin(key, Set.of(), null).exceptionally(failure -> 0L);
+                    // If servers have left since the restore began, it stays here until there are enough.
+                    return origin.thenCompose(cluster -> new MoveDecisions(meta()).placeAdopted(key, cluster))
+                            .exceptionally(failure -> 0L);
                 })
                 .thenCompose(revision -> info("stream_create_response", key))
                 .thenApply(ApiResponse.Builder::build);

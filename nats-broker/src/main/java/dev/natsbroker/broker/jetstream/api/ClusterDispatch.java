@@ -51,7 +51,7 @@ final class ClusterDispatch {
 
     void take(ApiEndpoint endpoint, ApiRequest request) {
         ClusterMember member = node.member();
-        if (member != null && request.origin() != null && endpoint.pattern().startsWith("STREAM.CREATE.")) {
+        if (member != null && request.origin() != null && placesStream(endpoint)) {
             member.inquiries().tellOrigin(endpoint.streamOf(request));
         }
         switch (leaderFor(endpoint, request)) {
@@ -177,5 +177,10 @@ final class ClusterDispatch {
                                 .inline(shown.info())
                                 .build(),
                         context.lane());
+    }
+
+    private static boolean placesStream(ApiEndpoint endpoint) {
+        return endpoint.pattern().startsWith("STREAM.CREATE.")
+                || endpoint.pattern().startsWith("STREAM.RESTORE.");
     }
 }

@@ -11,7 +11,6 @@ import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
-import dev.natsbroker.broker.jetstream.model.Placement;
 import dev.natsbroker.broker.jetstream.peer.Attempts;
 import java.util.List;
 import java.util.Objects;
@@ -65,6 +64,9 @@ final class PeerApi {
         request.guard();
         request.requireBody();
         PeerRequest wanted = request.read(PeerRequest.REMOVE, new PeerRequest());
+        if (!wanted.namesServer()) {
+            throw JetStreamError.BAD_REQUEST.toException();
+        }
         StreamKey key = endpoint.streamOf(request);
         CompletableFuture<Boolean> found = request.tokenCount() > CONSUMER
                 ? member().inquiries().requireConsumer(key, request.token(CONSUMER))
@@ -75,7 +77,7 @@ final class PeerApi {
 
     private CompletableFuture<Long> moveOff(StreamRecord stream, PeerRequest wanted) {
         String server = wanted.serverAmong(stream.site().servers(), JetStreamError.CLUSTER_PEER_NOT_MEMBER);
-        return moves().begin(stream.key(), Set.of(server), null)
+        return moves().withinCluster(stream.key(), Set.of(server))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         Attempts.causeOf(failure) instanceof JetStreamException refusal
                                         && refusal.error().is(JetStreamError.CLUSTER_NO_PEERS)
@@ -149,10 +151,26 @@ final class PeerApi {
     private CompletionStage<ApiResponse> move(ApiRequest request) {
         PeerRequest wanted = request.read(PeerRequest.MOVE, new PeerRequest());
         StreamRecord stream = catalog().require(streamOf(request));
-        String server = wanted.serverAmong(stream.site().servers(), JetStreamError.CLUSTER_PEER_NOT_MEMBER);
-        return moves().begin(stream.key(), Set.of(server), new Placement("", wanted.tags(), ""))
+        return moves().offServer(stream.key(), serverToLeave(stream, wanted), wanted.tags())
                 .thenCompose(revision -> streams.info("stream_update_response", stream.key()))
                 .thenApply(ApiResponse.Builder::build);
+    }
+
+    /** A request without a server leaves the choice to the cluster. */
+    private String serverToLeave(StreamRecord stream, PeerRequest wanted) {
+        List<String> servers = stream.site().servers();
+        if (!wanted.namesServer()) {
+            return servers.get(0);
+        }
+        List<String> known = catalog().servers().values().stream()
+                .filter(server -> wanted.allowsCluster(server.profile().cluster()))
+                .map(ServerRecord::name)
+                .toList();
+        String server = wanted.serverAmong(known, JetStreamError.CLUSTER_SERVER_NOT_MEMBER);
+        if (!servers.contains(server)) {
+            throw JetStreamError.CLUSTER_PEER_NOT_MEMBER.toException();
+        }
+        return server;
     }
 
     private CompletionStage<ApiResponse> rescue(ApiRequest request) {

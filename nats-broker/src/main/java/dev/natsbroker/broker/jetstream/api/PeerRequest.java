@@ -30,8 +30,8 @@ final class PeerRequest {
     static final JsonFields<PeerRequest, PeerRequest> MOVE = JsonFields.<PeerRequest, PeerRequest>of(
                     "JSApiMetaServerStreamMoveRequest")
             .optional("server", JsonType.TEXT, request -> request.server, (request, value) -> request.server = value)
-            // Names of servers are unique, so that these two add nothing.
-            .optional("cluster", JsonType.TEXT, request -> "", (request, value) -> {})
+            .optional("cluster", JsonType.TEXT, request -> request.cluster, (request, value) -> request.cluster = value)
+            // All servers that share their streams have the same domain.
             .optional("domain", JsonType.TEXT, request -> "", (request, value) -> {})
             .optional("tags", JsonType.TEXTS, request -> request.tags, (request, value) -> request.tags = value)
             .build();
@@ -39,6 +39,7 @@ final class PeerRequest {
     private @Nullable Placement placement;
     private String server = "";
     private String peerId = "";
+    private String cluster = "";
     private List<String> tags = List.of();
 
     /** Which server should lead, or null for any. */
@@ -50,6 +51,15 @@ final class PeerRequest {
     /** Which tags the servers must have that a stream moves to. */
     List<String> tags() {
         return tags;
+    }
+
+    boolean namesServer() {
+        return !server.isEmpty() || !peerId.isEmpty();
+    }
+
+    /** Whether the server that is meant may be in this cluster. */
+    boolean allowsCluster(String name) {
+        return cluster.isEmpty() || cluster.equals(name);
     }
 
     /** The one of {@code names} that is meant, by its name or its id; fails with {@code otherwise} if there is none. */

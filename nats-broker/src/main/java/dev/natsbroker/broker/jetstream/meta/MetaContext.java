@@ -25,19 +25,40 @@ public record MetaContext(
         BrokerClock clock,
         @Nullable String uniqueTag) {
 
-    Placer placer(String account, StreamConfig config, Wish wish) {
+    /** Finds the site of a new stream, in {@code cluster} if it fits there. */
+    Placer placer(String account, StreamConfig config, String cluster) {
+        return placer(account, config, new Wish(cluster, true, List.of(), Set.of()));
+    }
+
+    private Placer placer(String account, StreamConfig config, Wish wish) {
         return new Placer(catalog, roster, uniqueTag, account, config, wish);
     }
 
-    /** Finds another site for a stream, with as many of its servers as may stay, its leader first. */
-    Placer placer(StreamRecord stream, StreamConfig config, Set<String> avoid) {
+    /** Finds another site in the stream's cluster: its messages go to another one only if somebody asks for a move. */
+    Placer placerInCluster(StreamRecord stream, StreamConfig config, Set<String> avoid) {
+        return placer(stream.account(), config, wishOf(stream, clusterOf(stream), false, avoid));
+    }
+
+    /** Finds another site in any cluster, in {@code cluster} if the stream fits there. */
+    Placer placerAnywhere(StreamRecord stream, StreamConfig config, String cluster, Set<String> avoid) {
+        return placer(stream.account(), config, wishOf(stream, cluster, true, avoid));
+    }
+
+    /** The cluster that a stream is in, or is moving to. */
+    String clusterOf(StreamRecord stream) {
+        Move move = stream.move();
+        return catalog.clusterOf(move == null ? stream.site() : move.target());
+    }
+
+    /** As many of its servers as may stay are kept, its leader first. */
+    private Wish wishOf(StreamRecord stream, String cluster, boolean triesOthers, Set<String> avoid) {
         String leader = stream.site().leaderIn(roster);
         List<String> keep = stream.site().servers().stream()
                 .sorted(Comparator.comparing(server -> !server.equals(leader)))
                 .toList();
         Set<String> avoided = new HashSet<>(avoid);
         avoided.addAll(stream.evacuated());
-        return placer(stream.account(), config, new Wish(catalog.clusterOf(stream.site()), keep, avoided));
+        return new Wish(cluster, triesOthers, keep, avoided);
     }
 
     /** The stream on its way to what {@code placer} finds, instead of where it was going. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Begins, advances and cancels moves of streams. Used by the meta leader, on the control lane; see {@link MetaGroup#decide}. */
@@ -42,23 +43,50 @@ public final class MoveDecisions {
     }
 
     /**
-     * Moves a stream to servers that fit its configuration, unless it is on such.
+     * Moves a stream to servers of its cluster that fit its configuration, unless it is on such.
      *
      * @param avoid servers that it has to leave
-     * @param demands what the new servers must have besides the stream's own placement, or null
      */
-    public CompletableFuture<Long> begin(StreamKey key, Set<String> avoid, @Nullable Placement demands) {
+    public CompletableFuture<Long> withinCluster(StreamKey key, Set<String> avoid) {
+        return begin(key, stream -> meta.placerInCluster(stream, stream.config(), withThoseLeft(avoid, stream)));
+    }
+
+    /**
+     * Moves a stream off a server, to another cluster if its own has no place.
+     *
+     * @param tags what the new servers must have besides the stream's own placement
+     */
+    public CompletableFuture<Long> offServer(StreamKey key, String server, List<String> tags) {
+        return begin(
+                key,
+                stream -> meta.placerAnywhere(
+                        stream,
+                        demanding(stream.config(), tags),
+                        meta.clusterOf(stream),
+                        withThoseLeft(Set.of(server), stream)));
+    }
+
+    private CompletableFuture<Long> begin(StreamKey key, Function<StreamRecord, Placer> placerOf) {
         return meta.group().decide(change -> {
             StreamRecord stream = catalog.require(key);
-            Placer placer = meta.placer(
-                    stream,
-                    demands == null ? stream.config() : demanding(stream.config(), demands),
-                    withThoseLeft(avoid, stream));
+            Placer placer = placerOf.apply(stream);
             change.streams()
                     .add(
                             placer.fits(stream.site().servers())
                                     ? stream.moving(null)
                                     : meta.moving(stream, placer, change));
+        });
+    }
+
+    /** Moves a stream that was adopted to where a new one would go, in {@code cluster} if it fits there. */
+    public CompletableFuture<Long> placeAdopted(StreamKey key, String cluster) {
+        return meta.group().decide(change -> {
+            StreamRecord stream = catalog.require(key);
+            StreamRecord moving =
+                    meta.moving(stream, meta.placerAnywhere(stream, stream.config(), cluster, Set.of()), change);
+            boolean isThere =
+                    moveOf(moving).target().servers().equals(stream.site().servers());
+            change.streams().add(isThere ? stream.moving(null) : moving);
         });
     }
 
@@ -78,7 +106,7 @@ public final class MoveDecisions {
                     }
                 })
                 .thenCompose(revision -> CompletableFuture.allOf(keys.stream()
-                        .map(key -> begin(key, Set.of(server), null).exceptionally(failure -> revision))
+                        .map(key -> withinCluster(key, Set.of(server)).exceptionally(failure -> revision))
                         .toArray(CompletableFuture[]::new)));
     }
 
@@ -118,10 +146,10 @@ public final class MoveDecisions {
         change.streams().add(stream.moving(new Move(empty, 0, move.since(), move.origin())));
     }
 
-    private static StreamConfig demanding(StreamConfig config, Placement demands) {
-        Placement own = Objects.requireNonNullElse(config.placement(), demands);
+    private static StreamConfig demanding(StreamConfig config, List<String> demands) {
+        Placement own = Objects.requireNonNullElse(config.placement(), new Placement("", List.of(), ""));
         List<String> tags = new ArrayList<>(own.tags());
-        tags.addAll(demands.tags());
+        tags.addAll(demands);
         return config.toBuilder()
                 .placement(new Placement(own.cluster(), tags, ""))
                 .build();

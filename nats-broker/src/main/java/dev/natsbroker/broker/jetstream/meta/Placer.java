@@ -80,6 +80,8 @@ final class Placer {
                 new TreeMap<>(Comparator.comparing((String name) -> !name.equals(wish.cluster()))
                         .thenComparing(name -> name));
         catalog.servers().values().stream()
+                .filter(server ->
+                        wish.triesOthers() || server.profile().cluster().equals(wish.cluster()))
                 .sorted(Comparator.comparing((ServerRecord server) -> !roster.isStaying(server.name()))
                         .thenComparing(
                                 server -> Integer.toUnsignedLong(wish.keep().indexOf(server.name())))
@@ -92,9 +94,6 @@ final class Placer {
                     && hasQuorum(chosen.stream().map(ServerRecord::name).toList())) {
                 return siteOn(chosen, change);
             }
-        }
-        if (!placement.cluster().isEmpty() && !clusters.containsKey(placement.cluster())) {
-            reasons.add(", jetstream not enabled in cluster");
         }
         throw JetStreamError.CLUSTER_NO_PEERS.toException("no suitable peers for placement" + String.join("", reasons)
                 + listed(", tags not matched", unmatchedTags) + listed(", tags excluded", excludedTags));

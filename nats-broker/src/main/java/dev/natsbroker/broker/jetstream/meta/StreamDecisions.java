@@ -40,14 +40,21 @@ public final class StreamDecisions {
             StreamConfig existing = admission.find(config.name());
             if (existing == null) {
                 admission.requirePlace(config);
-                Site site = meta.placer(account.name(), config, new Wish(cluster, List.of(), Set.of()))
-                        .place(change);
+                Site site = meta.placer(account.name(), config, cluster).place(change);
                 change.streams()
                         .add(new StreamRecord(account.name(), meta.clock().now(), config, site, null));
             } else if (!StreamConfigRules.isSame(config, existing)) {
                 throw JetStreamError.STREAM_NAME_EXIST.toException();
             }
         });
+    }
+
+    /** Fails if a stream with this configuration could not be created now. Decides nothing. */
+    public void requireCreatable(JetStreamAccount account, StreamConfig requested) {
+        Admission admission = new Admission(catalog, account);
+        StreamConfig config = admission.forCreate(requested, false);
+        admission.requirePlace(config);
+        meta.placer(account.name(), config, "").place(CatalogChange.empty(catalog.revision() + 1));
     }
 
     /** Changes a stream; it moves if its servers do not fit any more. */
@@ -72,7 +79,9 @@ public final class StreamDecisions {
         if (moves && stream.move() != null) {
             throw JetStreamError.STREAM_MOVE_IN_PROGRESS.toException();
         }
-        Placer placer = meta.placer(stream, config, Set.of());
+        Placer placer = moves
+                ? meta.placerAnywhere(stream, config, meta.clusterOf(stream), Set.of())
+                : meta.placerInCluster(stream, config, Set.of());
         if (scales || moves) {
             return placer.fits(stream.site().servers()) ? stream.moving(null) : meta.moving(stream, placer, change);
         }

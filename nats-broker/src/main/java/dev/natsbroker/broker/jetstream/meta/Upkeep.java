@@ -93,17 +93,28 @@ public final class Upkeep {
                 streams.stream().filter(stream -> isMisplaced(stream, removed)).toList();
         int count = lastMove.isDone() ? Math.min(MOVES_AT_ONCE, misplaced.size()) : 0;
         for (int i = 0; i < count; i++) {
-            lastMove = moves.begin(
-                    misplaced.get(Math.floorMod(turn++, misplaced.size())).key(), Set.of(), null);
+            StreamRecord stream = misplaced.get(Math.floorMod(turn++, misplaced.size()));
+            lastMove = lacksReplicas(stream)
+                    ? moves.placeAdopted(stream.key(), meta.clusterOf(stream))
+                    : moves.withinCluster(stream.key(), Set.of());
         }
     }
 
     private static boolean isMisplaced(StreamRecord stream, Set<String> removed) {
-        Move move = stream.move();
-        List<String> servers = (move == null ? stream.site() : move.target()).servers();
-        return servers.size() != stream.config().numReplicas()
+        List<String> servers = plannedServers(stream);
+        return lacksReplicas(stream)
                 || !Collections.disjoint(servers, removed)
                 || !Collections.disjoint(servers, stream.evacuated());
+    }
+
+    /** A stream is adopted on one server, whatever its configuration says. */
+    private static boolean lacksReplicas(StreamRecord stream) {
+        return plannedServers(stream).size() != stream.config().numReplicas();
+    }
+
+    private static List<String> plannedServers(StreamRecord stream) {
+        Move move = stream.move();
+        return (move == null ? stream.site() : move.target()).servers();
     }
 
     private void thawStuck(List<StreamRecord> streams) {

@@ -8,6 +8,7 @@ import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -160,6 +161,29 @@ record ClusterClient(ReplicatedCluster cluster, Connection connection) {
             return false;
         });
         return texts;
+    }
+
+    /** A stream's configuration and state as JSON, and its archive. */
+    record Backup(JsonNode config, JsonNode state, ByteArrayOutputStream archive) {}
+
+    Backup backUp(String stream) throws InterruptedException, IOException {
+        Subscription pieces = connection.subscribe(connection.createInbox());
+        JsonNode snapshot = ok("STREAM.SNAPSHOT." + stream, "{'deliver_subject':'" + pieces.getSubject() + "'}");
+        ByteArrayOutputStream archive = new ByteArrayOutputStream();
+        for (Message piece = pieces.nextMessage(Await.LIMIT);
+                piece.getData().length > 0;
+                piece = pieces.nextMessage(Await.LIMIT)) {
+            archive.write(piece.getData());
+        }
+        return new Backup(snapshot.get("config"), snapshot.get("state"), archive);
+    }
+
+    void restore(String stream, Backup backup) throws InterruptedException {
+        String to = ok("STREAM.RESTORE." + stream, "{'config':%s,'state':%s}".formatted(backup.config, backup.state))
+                .path("deliver_subject")
+                .asString();
+        connection.request(to, backup.archive.toByteArray(), Await.LIMIT);
+        connection.request(to, null, Await.LIMIT);
     }
 
     Subscription pull(String stream, String consumer, String request) {

@@ -127,27 +127,6 @@ class JoiningServersTest {
     }
 
     @Test
-    void shouldPlaceStreamsInTheClustersOfASuperCluster() {
-        int port = cluster.start("S1", "gateway { name: east, listen: \"127.0.0.1:-1\" }")
-                .view()
-                .servers()
-                .gatewayAddress()
-                .getPort();
-        cluster.start(
-                "S2",
-                "gateway { name: west, listen: \"127.0.0.1:-1\", gateways: [{name: east, url: \"nats://127.0.0.1:"
-                        + port + "\"}] }");
-        ClusterClient west = cluster.awaitHealthy().connect("S2");
-        assertThat(west.create("s", 1, "").at("/cluster/name").asString()).isEqualTo("west");
-        west.publish("s", 1, 3);
-
-        west.update("s", 1, "'placement':{'cluster':'east'}");
-
-        cluster.await("the move", () -> west.leaderOf("s").equals("S1"));
-        assertThat(west.contents("s")).isEqualTo(texts(1, 3));
-    }
-
-    @Test
     void shouldCarryOutARequestOnceThatComesFromAServerWithoutJetStream() {
         startAll("S1", "S2");
         cluster.start("S3", cluster.clusterBlock() + "jetstream: false");

@@ -19,6 +19,7 @@ import io.nats.client.api.OrderedConsumerConfiguration;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -96,7 +97,9 @@ class ReplicatedStreamsTest {
             STREAM.CREATE.six | {'name':'six','num_replicas':6} | 10052 | maximum replicas is 5
             STREAM.CREATE.t | {'name':'t','placement':{'tags':['nope']}} | 10005 | tags not matched ['nope']
             STREAM.CREATE.t | {'name':'t','num_replicas':3,'placement':{'tags':['!is:S1']}} | 10005 | tags excluded ['is:S1']
-            STREAM.CREATE.t | {'name':'t','placement':{'cluster':'other'}} | 10005 | jetstream not enabled in cluster
+            STREAM.CREATE.t | {'name':'t','placement':{'cluster':'other'}} | 10005 | no suitable peers for placement
+            STREAM.RESTORE.t | {'config':{'name':'t','num_replicas':5}} | 10005 | no suitable peers for placement
+            STREAM.RESTORE.t | {'config':{'name':'t','placement':{'tags':['nope']}}} | 10005 | tags not matched ['nope']
             STREAM.CREATE.t | {'name':'t','max_bytes':1000000000000000000} | 10005 | insufficient storage
             STREAM.CREATE.t | {'name':'t','subjects':['there.a']} | 10065 | overlap
             STREAM.CREATE.there | {'name':'there'} | 10058 | different configuration
@@ -108,6 +111,7 @@ class ReplicatedStreamsTest {
             STREAM.LEADER.STEPDOWN.there | {'placement':{'preferred':'S9'}} | 10005 | preferred server "S9" not known
             STREAM.PEER.REMOVE.there | {'peer':'S1'} | 10075 | peer remap failed
             STREAM.PEER.REMOVE.there | {'peer':'S9'} | 10040 | peer not a member
+            STREAM.PEER.REMOVE.there | {'peer':''} | 10003 | bad request
             STREAM.PEER.REMOVE.there | {} | 10003 | bad request
             CONSUMER.PEER.REMOVE.there.nope | {'peer':'S9'} | 10014 | consumer not found
             CONSUMER.PEER.REMOVE.there.nope | {} | 10003 | bad request
@@ -308,26 +312,85 @@ class ReplicatedStreamsTest {
         app.consumer("saved", "c");
         app.publish("saved", 1, 5);
         app.consumeUpTo("saved", "c", 2);
-        Subscription pieces = app.connection().subscribe("pieces");
-        JsonNode snapshot = app.ok("STREAM.SNAPSHOT.saved", "{'deliver_subject':'pieces'}");
-        ByteArrayOutputStream archive = new ByteArrayOutputStream();
-        for (Message piece = pieces.nextMessage(Await.LIMIT);
-                piece.getData().length > 0;
-                piece = pieces.nextMessage(Await.LIMIT)) {
-            archive.write(piece.getData());
-        }
+        ClusterClient.Backup backup = app.backUp("saved");
         app.api("STREAM.DELETE.saved", "");
+        Subscription created = subscribeEverywhere("$JS.EVENT.ADVISORY.CONSUMER.CREATED.saved.*");
 
-        String to = app.ok(
-                        "STREAM.RESTORE.saved",
-                        "{'config':%s,'state':%s}".formatted(snapshot.get("config"), snapshot.get("state")))
-                .path("deliver_subject")
-                .asString();
-        app.connection().request(to, archive.toByteArray(), Await.LIMIT);
-        app.connection().request(to, null, Await.LIMIT);
+        app.restore("saved", backup);
 
+        assertThat(created.nextMessage(Await.LIMIT).getSubject()).endsWith(".saved.c");
         cluster.await("three replicas", () -> app.serversOf("saved").size() == 3);
         assertThat(app.consumeUpTo("saved", "c", 5)).hasSameElementsAs(texts(3, 5));
+    }
+
+    /** Returns when all servers know of the subscription. */
+    private static Subscription subscribeEverywhere(String subject) throws InterruptedException {
+        Subscription subscription = app.connection().subscribe(subject);
+        Subscription marker = app.connection().subscribe(app.connection().createInbox());
+        for (String server : cluster.names()) {
+            ClusterClient other = cluster.connect(server);
+            cluster.await("interest on " + server, () -> {
+                other.connection().publish(marker.getSubject(), server.getBytes(StandardCharsets.UTF_8));
+                Message message = marker.nextMessage(Duration.ofMillis(100));
+                return message != null && new String(message.getData(), StandardCharsets.UTF_8).equals(server);
+            });
+        }
+        return subscription;
+    }
+
+    @Test
+    void shouldNotAnnounceTheConsumerOfAMirror() throws Exception {
+        app.create("unheard", 3, "");
+        app.publish("unheard", 1, 1);
+        Subscription created = subscribeEverywhere("$JS.EVENT.ADVISORY.CONSUMER.CREATED.unheard.*");
+
+        app.ok("STREAM.CREATE.quiet", "{'name':'quiet','mirror':{'name':'unheard'}}");
+        cluster.await("the copy", () -> app.info("quiet").at("/state/messages").asInt() == 1);
+        app.consumer("unheard", "marker");
+
+        assertThat(created.nextMessage(Await.LIMIT).getSubject()).endsWith(".marker");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "limits, 3, 3, limits, 2, 2",
+        "limits, 3, 2, limits, 1, 1",
+        "limits, 3, 0, limits, 1, 0",
+        "limits, 2, 2, limits, 3, 2",
+        "interest, 1, 1, interest, 3, 3",
+        "limits, 3, 1, interest, 3, 3"
+    })
+    void shouldFitTheReplicasOfAConsumerToItsStream(
+            String retention, int replicas, int named, String newRetention, int newReplicas, int expected) {
+        String stream = "fit-" + retention + replicas + named;
+        app.create(stream, replicas, "'retention':'" + retention + "'");
+        app.ok(
+                "CONSUMER.CREATE." + stream + ".c",
+                "{'stream_name':'%s','config':{'durable_name':'c','ack_policy':'explicit','num_replicas':%d}}"
+                        .formatted(stream, named));
+
+        app.update(stream, newReplicas, "'retention':'" + newRetention + "'");
+
+        cluster.await("the move", () -> app.serversOf(stream).size() == newReplicas);
+        assertThat(app.ok("CONSUMER.INFO." + stream + ".c", "")
+                        .at("/config/num_replicas")
+                        .asInt())
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void shouldForgetTheLastActivityOfAConsumerThatIsReset() {
+        app.create("reset", 3, "");
+        app.consumer("reset", "c");
+        app.publish("reset", 1, 2);
+        app.consumeUpTo("reset", "c", 1);
+        assertThat(app.ok("CONSUMER.INFO.reset.c", "").findValues("last_active"))
+                .hasSize(2);
+
+        app.ok("CONSUMER.RESET.reset.c", "");
+
+        assertThat(app.ok("CONSUMER.INFO.reset.c", "").findValues("last_active"))
+                .isEmpty();
     }
 
     @Test

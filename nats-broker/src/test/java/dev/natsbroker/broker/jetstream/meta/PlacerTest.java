@@ -49,8 +49,8 @@ class PlacerTest {
                 .numReplicas(replicas)
                 .maxBytes(bytes)
                 .build();
-        Site site =
-                new Placer(catalog, roster, uniqueTag, "A", config, new Wish("C", List.of(), Set.of())).place(change);
+        Site site = new Placer(catalog, roster, uniqueTag, "A", config, new Wish("C", true, List.of(), Set.of()))
+                .place(change);
         change.streams().add(new StreamRecord("A", Instant.EPOCH, config, site, null));
         catalog.apply(change);
         return site.servers();
