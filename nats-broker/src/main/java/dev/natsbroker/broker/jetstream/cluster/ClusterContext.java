@@ -2,10 +2,14 @@ package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
 import dev.natsbroker.broker.jetstream.engine.StreamHosting;
 import dev.natsbroker.broker.jetstream.meta.Catalog;
 import dev.natsbroker.broker.jetstream.meta.MetaGroup;
 import dev.natsbroker.broker.jetstream.meta.Site;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Charter;
@@ -15,6 +19,8 @@ import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +73,28 @@ record ClusterContext(
     /** What a store notes as its {@link StreamDefinition#assignment}. */
     String assignment(Site site) {
         return charter.id() + '/' + site.copy();
+    }
+
+    /** What a store at a site is made with. */
+    StreamDefinition definitionOf(StreamRecord stream, Site site) {
+        return new StreamDefinition(stream.account(), stream.created(), stream.config(), assignment(site));
+    }
+
+    /** The same by the number of the copy; fails with 10008 if the catalog is too old to tell. Any thread may ask. */
+    StreamDefinition definitionOf(long copy) {
+        if (catalog.revision() < copy) {
+            throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
+        }
+        for (StreamRecord stream : catalog.streams()) {
+            for (Site site : stream.sites()) {
+                if (site.copy() == copy) {
+                    return definitionOf(stream, site);
+                }
+            }
+        }
+        // The stream was deleted or has moved. Its store has to be there until the group's leader has logged that.
+        StreamConfig config = StreamConfig.builder().name("deleted-" + copy).build();
+        return new StreamDefinition("", Instant.EPOCH, config, assignment(new Site(copy, Site.NO_GROUP, List.of())));
     }
 
     /** The number under which this cluster knows a copy; 0 if it does not. */

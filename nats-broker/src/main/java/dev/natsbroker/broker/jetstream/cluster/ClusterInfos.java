@@ -45,10 +45,31 @@ record ClusterInfos(ClusterContext cluster) {
                 ? cluster.self()
                 : Objects.requireNonNullElse(
                         cluster.roster().leaderOf(seat.group().id()), "");
-        List<PeerInfo> replicas =
-                replicas(seat.group().servers(), leader, seat.status().log());
+        List<PeerInfo> replicas = replicas(
+                        seat.group().servers(), leader, seat.status().log())
+                .stream()
+                .map(peer -> withMissing(peer, key, seat))
+                .toList();
         return new ClusterInfo(
                 clusterName(), nameOf(seat), leader, since, true, trafficAccount(), replicas, desired(key));
+    }
+
+    /** A replica that follows the log may still lack older messages of one stream. */
+    private PeerInfo withMissing(PeerInfo peer, StreamKey key, Seat seat) {
+        StreamRecord stream = cluster.catalog().find(key);
+        Long missing = stream == null
+                ? null
+                : seat.progressOn(peer.name()).incomplete().get(stream.site().copy());
+        return missing == null
+                ? peer
+                : new PeerInfo(
+                        peer.name(),
+                        false,
+                        peer.offline(),
+                        peer.activeNanos(),
+                        peer.lag() + missing,
+                        peer.peer(),
+                        peer.pending());
     }
 
     private String trafficAccount() {

@@ -14,6 +14,7 @@ import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.Upkeep;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Charter;
+import dev.natsbroker.broker.jetstream.peer.ReplicaProgress;
 import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.Term;
 import dev.natsbroker.broker.replication.GroupStatus;
@@ -71,7 +72,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         this.upkeep = new Upkeep(meta, charter, cluster.pace());
         this.homes = new Homes(cluster);
         this.reconciler = new Reconciler(cluster, homes, heartbeat);
-        this.groups = new Groups(cluster, identity, homes, this::reviewStreams);
+        this.groups = new Groups(cluster, identity, homes, this::reviewStreams, key -> reconciler.review(List.of(key)));
         this.leadership = new Leadership(cluster, homes, group, metaSeat, this::reviewStreams);
         this.shares = new AccountShares(cluster, groups);
         this.inquiries = new StreamInquiries(cluster, homes, reconciler, groups);
@@ -167,6 +168,11 @@ public final class ClusterMember implements MetaGroup.Listener {
         return terms;
     }
 
+    /** How complete this server's replicas are, by the names of their groups. */
+    Map<String, ReplicaProgress> progress() {
+        return groups.progress();
+    }
+
     /** Homes or accounts have changed. */
     void reviewStreams() {
         reconciler.reviewAll();
@@ -194,6 +200,7 @@ public final class ClusterMember implements MetaGroup.Listener {
             leadership.resignAll();
         } else {
             leadership.leaveMetaToHub();
+            leadership.leaveToCompleteReplicas();
         }
     }
 

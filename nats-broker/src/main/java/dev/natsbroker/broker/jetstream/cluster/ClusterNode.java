@@ -184,7 +184,8 @@ public final class ClusterNode {
                 changedUsage,
                 shownPresence(),
                 setup.clock().now().toEpochMilli(),
-                identity.isExtension());
+                identity.isExtension(),
+                member == null ? Map.of() : member.progress());
         roster.heard(self, own);
         if (member != null) {
             member.noteLeaders();
@@ -286,6 +287,7 @@ public final class ClusterNode {
                 self,
                 parts.consensus(),
                 calls,
+                roster,
                 parts.pace(),
                 setup.clock(),
                 setup.disk(),

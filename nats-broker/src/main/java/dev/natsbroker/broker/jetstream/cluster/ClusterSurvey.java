@@ -70,7 +70,11 @@ record ClusterSurvey(ClusterContext cluster, Seat meta, Groups groups, Homes hom
         Map<StreamKey, String> problems = new HashMap<>(reconciler.failures());
         for (StreamRecord stream : cluster.catalog().streams()) {
             ClusterFigures.Group group = shown.get(stream.site().group());
-            String problem = group == null ? null : problemOf(group);
+            Groups.Joined joined = groups.joined().get(stream.site().group());
+            String problem = joined == null
+                    ? null
+                    : joined.streams().problemOf(stream.site().copy());
+            problem = problem != null || group == null ? problem : problemOf(group);
             if (problem != null) {
                 problems.put(stream.key(), problem);
             }

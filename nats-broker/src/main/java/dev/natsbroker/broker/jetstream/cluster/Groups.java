@@ -3,17 +3,25 @@ package dev.natsbroker.broker.jetstream.cluster;
 import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.events.OutOfSpace;
 import dev.natsbroker.broker.jetstream.engine.ServerNames;
+import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
 import dev.natsbroker.broker.jetstream.group.CommitTimes;
+import dev.natsbroker.broker.jetstream.group.GroupHost;
 import dev.natsbroker.broker.jetstream.group.GroupLead;
 import dev.natsbroker.broker.jetstream.group.StreamGroup;
 import dev.natsbroker.broker.jetstream.meta.CatalogChange;
 import dev.natsbroker.broker.jetstream.meta.GroupRecord;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.peer.ReplicaProgress;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** This server's replicas of the groups that the catalog names it in. Owned by the control lane, except where noted. */
 final class Groups {
@@ -22,7 +30,7 @@ final class Groups {
     private static final long SPACE_BYTES_MIN = 64L << 20;
 
     /** A group that this server belongs to. */
-    final class Joined implements StreamGroup.Listener {
+    final class Joined implements GroupHost {
 
         private final StreamGroup streams;
         private final Seat seat;
@@ -62,6 +70,26 @@ final class Groups {
         }
 
         @Override
+        public void review(StreamCopy copy) {
+            cluster.control().execute(() -> onStreamChange.accept(Home.keyOf(copy)));
+        }
+
+        @Override
+        public Set<String> servers() {
+            return seat.group().servers();
+        }
+
+        @Override
+        public boolean isRemoved(String server) {
+            return cluster.catalog().serverNames(true).contains(server);
+        }
+
+        @Override
+        public StreamDefinition definitionOf(long number) {
+            return cluster.definitionOf(number);
+        }
+
+        @Override
         public void deposed() {
             cluster.control().execute(() -> {
                 homes.led().remove(seat.group().id());
@@ -74,6 +102,7 @@ final class Groups {
     private final StoreIdentity identity;
     private final Homes homes;
     private final Runnable onRoleChange;
+    private final Consumer<StreamKey> onStreamChange;
     private final Map<Long, Joined> joined = new ConcurrentHashMap<>();
     private final ReadOffers offers;
     private final CommitTimes times = new CommitTimes();
@@ -82,11 +111,17 @@ final class Groups {
     private volatile boolean isFull;
     private boolean isClosed;
 
-    Groups(ClusterContext cluster, StoreIdentity identity, Homes homes, Runnable onRoleChange) {
+    Groups(
+            ClusterContext cluster,
+            StoreIdentity identity,
+            Homes homes,
+            Runnable onRoleChange,
+            Consumer<StreamKey> onStreamChange) {
         this.cluster = cluster;
         this.identity = identity;
         this.homes = homes;
         this.onRoleChange = onRoleChange;
+        this.onStreamChange = onStreamChange;
         this.offers = new ReadOffers(cluster, joined);
     }
 
@@ -97,6 +132,12 @@ final class Groups {
     /** By their ids; any thread may ask. */
     Map<Long, Joined> joined() {
         return joined;
+    }
+
+    /** By the names of the groups. */
+    Map<String, ReplicaProgress> progress() {
+        return joined.values().stream()
+                .collect(Collectors.toMap(group -> group.streams.replica().group(), group -> group.streams.progress()));
     }
 
     ReadOffers offers() {

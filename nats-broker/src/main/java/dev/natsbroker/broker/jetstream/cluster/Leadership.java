@@ -9,9 +9,12 @@ import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.ServerProfile;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Hands what this server leads to others. Owned by the control lane. */
@@ -24,6 +27,7 @@ public final class Leadership {
     private final MetaGroup meta;
     private final Seat metaSeat;
     private final Runnable onChange;
+    private Set<GroupHome> incomplete = Set.of();
     private CompletableFuture<?> resigning = CompletableFuture.completedFuture(null);
 
     /** @param onChange is notified when a group has stopped serving its streams, or has to serve them again */
@@ -76,6 +80,19 @@ public final class Leadership {
             metaSuccessors().stream()
                     .findFirst()
                     .ifPresent(server -> resigning = metaSeat.handOver(server).exceptionally(failure -> null));
+        }
+    }
+
+    /** Streams wait while their leader repairs them. That usually takes a moment; if it has taken from one review to the next, a complete replica leads. */
+    void leaveToCompleteReplicas() {
+        Set<GroupHome> before = incomplete;
+        incomplete = homes.led().values().stream()
+                .filter(home -> !home.seat().isCompleteOn(cluster.self()))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+        for (GroupHome home : incomplete) {
+            if (before.contains(home)) {
+                home.seat().successors().stream().findFirst().ifPresent(server -> handOver(home, server));
+            }
         }
     }
 

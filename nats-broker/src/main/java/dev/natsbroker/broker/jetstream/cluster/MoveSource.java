@@ -47,6 +47,7 @@ final class MoveSource {
                 .act(
                         cluster.catalog().revision(),
                         () -> held.copy().ask(() -> {
+                            held.copy().requireComplete();
                             if (stage.frozenAt() != 0) {
                                 held.copy().stop();
                             }

@@ -143,7 +143,12 @@ final class MoveTarget {
                 return Attempts.unavailable();
             }
             return cluster.onControl(target.home()
-                    .act(revision, () -> target.copy().ask(() -> change.apply(target.copy()))));
+                    .act(
+                            revision,
+                            () -> target.copy().ask(() -> {
+                                target.copy().requireComplete();
+                                return change.apply(target.copy());
+                            })));
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.cluster;
 import dev.natsbroker.broker.jetstream.meta.GroupRecord;
 import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
+import dev.natsbroker.broker.jetstream.peer.ReplicaProgress;
 import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
 import dev.natsbroker.broker.replication.GroupStatus;
@@ -83,6 +84,16 @@ final class Seat {
         }
     }
 
+    /** What a server has said last of its replica. Thread-safe. */
+    ReplicaProgress progressOn(String server) {
+        return cluster.roster().progressOf(server, replica.group());
+    }
+
+    /** Whether none of the streams lacks anything there. */
+    boolean isCompleteOn(String server) {
+        return progressOn(server).incomplete().isEmpty();
+    }
+
     /** The other members that can take over now, the best one first. */
     List<String> successors() {
         Map<String, Heartbeat> online = cluster.roster().online();
@@ -91,7 +102,7 @@ final class Seat {
                 .filter(follower ->
                         ClusterInfos.isCurrent(follower) && cluster.roster().isStaying(follower.server()))
                 .map(GroupStatus.Follower::server)
-                .filter(server -> members.contains(server) && online.containsKey(server))
+                .filter(server -> members.contains(server) && online.containsKey(server) && isCompleteOn(server))
                 .sorted(Comparator.comparing((String server) -> Objects.requireNonNull(online.get(server))
                                 .leads()
                                 .size())

@@ -71,8 +71,7 @@ final class StreamSteps {
     }
 
     private CompletableFuture<?> create(Home home, StreamRecord stream, Site site) {
-        StreamDefinition definition =
-                new StreamDefinition(stream.account(), stream.created(), stream.config(), cluster.assignment(site));
+        StreamDefinition definition = cluster.definitionOf(stream, site);
         return cluster.onControl(home.create(catalog.revision(), site.copy(), definition))
                 .thenAccept(copy -> {
                     home.add(copy);

@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.account.AccountPublishers;
 import dev.natsbroker.broker.config.JetStreamOptions;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.stream.core.CommitQueue;
 import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.lane.Lane;
@@ -99,6 +101,10 @@ public record LaneFactory(
     }
 
     private void report(String who, Throwable failure) {
-        new LaneFailures(log, memory).report("JetStream: " + who, failure);
+        // A replica's store ends the task that reads a damaged message, and has reported that itself.
+        if (!(failure instanceof JetStreamException refusal
+                && refusal.error().is(JetStreamError.CLUSTER_NOT_AVAILABLE))) {
+            new LaneFailures(log, memory).report("JetStream: " + who, failure);
+        }
     }
 }

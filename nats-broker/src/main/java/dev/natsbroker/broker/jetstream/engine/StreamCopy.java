@@ -131,8 +131,16 @@ public final class StreamCopy {
         assignment = given;
     }
 
+    /** Fails with 10008 while the store is being repaired. */
+    public void requireComplete() {
+        if (!store().isComplete()) {
+            throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
+        }
+    }
+
     /** Starts the stream, and enters it in the registry of its account. */
     public StreamConsumers start(JetStreamAccount owner, Supplier<@Nullable ClusterInfo> cluster) {
+        requireComplete();
         StreamDefinition definition = definition();
         StreamEntry made = new StreamEntry(owner, definition.config(), created);
         Stream stream = stores.place(storage, owner, definition, cluster);
@@ -162,7 +170,8 @@ public final class StreamCopy {
     /** What answers direct gets from the store while the stream does not run here. */
     public ReplicaReader newReader(JetStreamAccount owner, StreamConfig config, Consumer<HeldGet> holder) {
         AccountOnLane host = stores.hostOf(storage, owner, config, LaneStores.NO_CLUSTER);
-        return new ReplicaReader(storage.shared(), host, config, store(), () -> !isClosed, holder);
+        return new ReplicaReader(
+                storage.shared(), host, config, store(), () -> !isClosed && store().isComplete(), holder);
     }
 
     /** The stream if it runs here, or null. */

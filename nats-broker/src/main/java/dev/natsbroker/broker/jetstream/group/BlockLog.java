@@ -6,7 +6,6 @@ import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
 import dev.natsbroker.broker.jetstream.journal.SharedLog;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.Pace;
-import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
 import dev.natsbroker.broker.jetstream.replica.Term;
 import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.nio.ByteBuffer;
@@ -27,7 +26,10 @@ final class BlockLog implements SharedLog {
         /** Everything up to {@code position} is committed. */
         void durable(long position);
 
-        /** A store has failed or is damaged. Called on any thread, perhaps in the middle of a change. */
+        /** A store has found damage. Called in the middle of its work, and on any thread while it is opened. */
+        void damaged(long asset, boolean isInGroup);
+
+        /** A store has failed. Called on any thread, perhaps in the middle of a change. */
         void failed(Throwable cause);
     }
 
@@ -55,7 +57,6 @@ final class BlockLog implements SharedLog {
     private boolean isOverdue;
     private volatile boolean isFull;
     private volatile boolean hasFailed;
-    private volatile boolean toleratesDamage;
 
     BlockLog(Pace pace, Executor lane, long position, CommitTimes times, Listener listener) {
         this.pace = pace;
@@ -89,10 +90,6 @@ final class BlockLog implements SharedLog {
 
     void full(boolean lacksSpace) {
         isFull = lacksSpace;
-    }
-
-    void tolerateDamage(boolean tolerates) {
-        toleratesDamage = tolerates;
     }
 
     @Override
@@ -211,12 +208,13 @@ final class BlockLog implements SharedLog {
     }
 
     @Override
-    public void assetDamaged(String finding) {
-        if (!toleratesDamage) {
-            DamagedReplicaException damage = new DamagedReplicaException(finding);
-            assetFailed(damage);
-            throw damage;
-        }
+    public boolean hasReplicas() {
+        return true;
+    }
+
+    @Override
+    public void assetDamaged(long asset, boolean isInGroup) {
+        listener.damaged(asset, isInGroup);
     }
 
     /** {@inheritDoc} The group knows its stores from the log itself. */

@@ -109,7 +109,7 @@ public final class FollowerReads {
     private void join(GroupStores loaded, Offer offer) {
         for (ReadIndex.Target target : offer.targets) {
             StreamCopy copy = members.containsKey(target) ? null : loaded.copy(target.copy());
-            if (copy != null && copy.stream() == null) {
+            if (copy != null && copy.stream() == null && copy.store().isComplete()) {
                 ReadMember member = new ReadMember(this, target, loaded, copy, offer);
                 members.put(target, member);
                 await(member, 0);

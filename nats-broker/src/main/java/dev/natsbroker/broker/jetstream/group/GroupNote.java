@@ -5,6 +5,10 @@ import dev.natsbroker.broker.jetstream.replica.Manifest;
 import dev.natsbroker.broker.jetstream.store.file.Inventory;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the manifest of a group holds besides the folders.
@@ -12,12 +16,49 @@ import java.util.Map;
  * @param position up to where the stores have the entries of the log
  * @param fence see {@link Block#FENCE}
  * @param stores what each store consists of, by its number
+ * @param targets what the stores consist of on another replica, as far as they have changed in a part of the log that this one skips
  */
-record GroupNote(long position, long fence, Map<Long, Inventory> stores) {
+record GroupNote(long position, long fence, Map<Long, Inventory> stores, Map<Long, Inventory> targets) {
+    private static final GroupNote EMPTY = new GroupNote(0, 0, Map.of(), Map.of());
+
+    /** Version 0.2.0 has written no targets. */
+    GroupNote {
+        targets = Objects.requireNonNullElse(targets, Map.of());
+    }
 
     static GroupNote of(Manifest manifest) {
-        return manifest.note().length == 0
-                ? new GroupNote(0, 0, Map.of())
-                : Codec.decode(ByteBuffer.wrap(manifest.note()), GroupNote.class);
+        return manifest.note().length == 0 ? EMPTY : Codec.decode(ByteBuffer.wrap(manifest.note()), GroupNote.class);
+    }
+
+    /** What each store holds at this position, once it is complete. */
+    SortedMap<Long, Inventory> latest() {
+        SortedMap<Long, Inventory> latest = new TreeMap<>(stores);
+        latest.putAll(targets);
+        return latest;
+    }
+
+    /** Whether version 0.2.0 has written it. */
+    boolean lacksExtents() {
+        return latest().values().stream().anyMatch(inventory -> inventory.extent() == null);
+    }
+
+    /**
+     * The note with which the stores of {@code own} go on from this one.
+     *
+     * @param own null if it is lost
+     */
+    GroupNote rebase(@Nullable GroupNote own) {
+        if (lacksExtents()) {
+            throw new IllegalStateException("the other server has written no checkpoint since it was upgraded");
+        }
+        GroupNote old = Objects.requireNonNullElse(own, EMPTY);
+        Map<Long, Inventory> kept = new TreeMap<>(old.stores);
+        Map<Long, Inventory> changed = latest();
+        kept.keySet().retainAll(changed.keySet());
+        changed.entrySet()
+                .removeIf(each -> kept.containsKey(each.getKey())
+                        && !old.targets.containsKey(each.getKey())
+                        && Objects.requireNonNull(each.getValue().extent()).position() <= old.position);
+        return new GroupNote(position, fence, kept, changed);
     }
 }

@@ -14,7 +14,6 @@ import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import dev.natsbroker.broker.jetstream.replica.ReplicaState;
 import dev.natsbroker.broker.jetstream.store.DedupeTable;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
-import dev.natsbroker.broker.jetstream.store.file.Inventory;
 import dev.natsbroker.broker.lane.Lane;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -32,7 +31,12 @@ import org.jspecify.annotations.Nullable;
 /** The stores of a group, from one load of a checkpoint until they are unloaded. Owned by the group's lane, except where noted. */
 final class GroupStores implements BlockLog.Listener {
 
-    private record Member(FileStreamStore store, StreamCopy copy) {}
+    /** A store, and the stream in it. */
+    record Member(FileStreamStore store, StreamCopy copy) {
+        long number() {
+            return store.assetId();
+        }
+    }
 
     private static final byte[] NOTHING = {};
 
@@ -45,6 +49,8 @@ final class GroupStores implements BlockLog.Listener {
     private final BlockLog log;
     private final AttachedLog attached;
     private final StoreFolders folders;
+    private final GroupHost host;
+    private final Repairs repairs;
     private final Map<Long, Member> members = new ConcurrentHashMap<>();
     /** Their files stay until a checkpoint has been written without them. */
     private final List<FileStreamStore> dropped = new ArrayList<>();
@@ -58,6 +64,7 @@ final class GroupStores implements BlockLog.Listener {
     /** Stays set if a store throws, until the stores are unloaded. */
     private boolean isInMidBlock;
 
+    private volatile boolean isOpen;
     private boolean isClosed;
 
     GroupStores(
@@ -65,6 +72,7 @@ final class GroupStores implements BlockLog.Listener {
             StreamHosting hosting,
             Lane lane,
             Replica replica,
+            GroupHost host,
             Path directory,
             GroupNote note,
             CommitTimes times) {
@@ -75,20 +83,26 @@ final class GroupStores implements BlockLog.Listener {
         this.log = new BlockLog(context.pace(), lane, note.position(), times, this);
         this.attached = hosting.attach(lane, log);
         this.folders = new StoreFolders(hosting.fileContext(log), directory);
+        this.host = host;
+        this.repairs = new Repairs(context, lane, replica, host, this);
     }
 
-    CompletableFuture<Void> open(Map<Long, Inventory> stores, boolean toleratesDamage) {
-        log.tolerateDamage(toleratesDamage);
+    CompletableFuture<Void> open(GroupNote note, boolean scrubs) {
         return context.write(
                         lane,
-                        () -> folders.open(stores, opened -> {
-                            if (toleratesDamage) {
-                                StoreFolders.readAll(opened.store());
-                                opened.store().stocktaking().finish();
+                        () -> folders.open(note, host::definitionOf, opened -> {
+                            if (scrubs) {
+                                opened.store().repair().scrub();
                             }
                             lane.execute(() -> add(opened));
                         }))
-                .thenRun(() -> log.tolerateDamage(false));
+                .thenRun(() -> {
+                    isOpen = true;
+                    new TreeMap<>(members).values().forEach(repairs::review);
+                    if (note.lacksExtents() || !note.targets().isEmpty()) {
+                        replica.requestCheckpoint();
+                    }
+                });
     }
 
     private StreamCopy add(StoreFolders.Opened opened) {
@@ -108,6 +122,41 @@ final class GroupStores implements BlockLog.Listener {
 
     BlockLog log() {
         return log;
+    }
+
+    Repairs repairs() {
+        return repairs;
+    }
+
+    /** Up to where the stores hold the log, some of them after a checkpoint that was cut short. */
+    long position() {
+        return Math.max(log.position(), highestStored);
+    }
+
+    /** Whether the stores show one state of the log, and that is committed up to {@code position} at least. */
+    boolean hasApplied(long position) {
+        return isOpen
+                && !log.hasFailed()
+                && !isInMidBlock
+                && log.position() >= highestStored
+                && log.durablePosition() >= position;
+    }
+
+    /** Whether a store can tell another replica, which has applied the log up to {@code position}, what it has. */
+    boolean canAnswer(long number, long position) {
+        Member member = members.get(number);
+        return hasApplied(position) && (member == null || !member.copy.isInMidChange());
+    }
+
+    /** Whether all stores are open, and none lacks anything. */
+    boolean isComplete() {
+        return isOpen && repairs.isEmpty();
+    }
+
+    @Nullable
+    FileStreamStore store(long number) {
+        Member member = members.get(number);
+        return member == null ? null : member.store;
     }
 
     long fence() {
@@ -165,9 +214,6 @@ final class GroupStores implements BlockLog.Listener {
                 }
             }
         }
-        if (log.position() < highestStored && block.position() >= highestStored) {
-            members.values().forEach(each -> each.store.stocktaking().finish());
-        }
         isInMidBlock = false;
         log.followed(block.position());
     }
@@ -222,10 +268,7 @@ final class GroupStores implements BlockLog.Listener {
 
     /** Whether the stores show one state of the log, and that is committed. */
     boolean isReadable() {
-        return !log.hasFailed()
-                && !isInMidBlock
-                && log.position() >= highestStored
-                && log.position() == log.durablePosition();
+        return hasApplied(log.position());
     }
 
     /** Whether no stream runs, and the stores hold what is committed and nothing else. */
@@ -239,7 +282,8 @@ final class GroupStores implements BlockLog.Listener {
     ReplicaState.@Nullable Capture capture() {
         if (log.hasFailed()
                 || log.position() < highestStored
-                || members.values().stream().anyMatch(member -> member.copy.isInMidChange())) {
+                || members.values().stream().anyMatch(member -> member.copy.isInMidChange())
+                || !repairs.allowsCheckpoint()) {
             return null;
         }
         List<FileStreamStore> stores =
@@ -258,7 +302,8 @@ final class GroupStores implements BlockLog.Listener {
                 stores.stream()
                         .collect(Collectors.toMap(
                                 FileStreamStore::assetId,
-                                store -> store.stocktaking().take())));
+                                store -> store.stocktaking().take())),
+                Map.of());
         return new ReplicaState.Capture(
                 members.keySet().stream().map(String::valueOf).toList(),
                 () -> Codec.encode(note),
@@ -307,13 +352,32 @@ final class GroupStores implements BlockLog.Listener {
         attached.detach();
         members.values().forEach(member -> lane.runSafely(member.store::close));
         dropped.forEach(store -> lane.runSafely(store::close));
-        return CompletableFuture.allOf(creating.toArray(CompletableFuture[]::new))
+        return CompletableFuture.allOf(
+                        repairs.close(), CompletableFuture.allOf(creating.toArray(CompletableFuture[]::new)))
                 .exceptionally(failure -> null);
     }
 
     @Override
     public void durable(long position) {
         attached.commits().durable(position);
+    }
+
+    /** Only that stream stops, unless it has logged the half of something: then nothing that is gathered may be committed. */
+    @Override
+    public void damaged(long asset, boolean isInGroup) {
+        if (isInGroup) {
+            log.abandon();
+        }
+        if (isOpen) {
+            lane.execute(() -> {
+                Member member = isClosed ? null : members.get(asset);
+                if (member != null && isInGroup) {
+                    replica.scrub(String.join("; ", member.store.newDamage()));
+                } else if (member != null) {
+                    repairs.review(member);
+                }
+            });
+        }
     }
 
     @Override

@@ -3,15 +3,11 @@ package dev.natsbroker.broker.jetstream.group;
 import dev.natsbroker.broker.disk.SideBySide;
 import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
 import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
-import dev.natsbroker.broker.jetstream.store.StoredMessage;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
-import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreContext;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
-import dev.natsbroker.broker.jetstream.store.file.Inventory;
+import dev.natsbroker.broker.jetstream.store.file.StreamDirectories;
 import dev.natsbroker.broker.jetstream.store.file.UnreadableStoreException;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +15,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 
 /**
  * The folders of a group's stores, each named by the number of its store. Waits for the device.
@@ -34,21 +31,36 @@ record StoreFolders(FileStoreContext context, Path directory) {
     /** A store with what it says of its stream, which takes too long to read for a lane that opens thousands. */
     record Opened(FileStreamStore store, StreamDefinition definition) {}
 
-    /** Opens stores side by side, and passes each to {@code found}, on any thread. */
-    void open(Map<Long, Inventory> stores, Consumer<Opened> found) throws IOException {
+    /**
+     * Opens stores side by side, and passes each to {@code found}, on any thread.
+     *
+     * @param definitions names the stream of a store whose folder does not tell it
+     */
+    void open(GroupNote note, LongFunction<StreamDefinition> definitions, Consumer<Opened> found) throws IOException {
         List<SideBySide.Work> works = new ArrayList<>();
-        stores.forEach((number, inventory) ->
-                works.add(() -> found.accept(open(directory.resolve(number.toString()), inventory))));
+        note.latest().keySet().forEach(number -> works.add(() -> found.accept(open(number, note, definitions))));
         SideBySide.run(context.background(), works, OPENING_THREADS);
     }
 
-    private Opened open(Path path, Inventory inventory) throws IOException {
+    private Opened open(long number, GroupNote note, LongFunction<StreamDefinition> definitions) throws IOException {
+        Path folder = directory.resolve(Long.toString(number));
         try {
-            FileStreamStore store = FileStreamStore.open(context, path, inventory);
-            return new Opened(store, StreamDefinition.fromBytes(store.meta()));
-        } catch (UnreadableStoreException | NoSuchFileException e) {
-            throw new DamagedReplicaException(String.valueOf(e.getMessage()));
+            return open(folder, number, note);
+        } catch (UnreadableStoreException e) {
+            if (StreamDirectories.isDescribed(context.disk(), folder)) {
+                throw new DamagedReplicaException(String.valueOf(e.getMessage()));
+            }
+            StreamDefinition definition = definitions.apply(number);
+            StreamDirectories.describe(
+                    context, folder, number, definition.config().name(), definition.toBytes());
+            return open(number, note, definitions);
         }
+    }
+
+    private Opened open(Path folder, long number, GroupNote note) throws IOException {
+        FileStreamStore store = FileStreamStore.openReplica(
+                context, folder, note.stores().get(number), note.targets().get(number));
+        return new Opened(store, StreamDefinition.fromBytes(store.meta()));
     }
 
     /** Makes empty stores side by side, from the definitions by their numbers. */
@@ -65,15 +77,5 @@ record StoreFolders(FileStoreContext context, Path directory) {
         }));
         SideBySide.run(context.background(), works);
         return List.copyOf(made);
-    }
-
-    /** Reads all messages, so that the store finds any damage. */
-    static void readAll(StreamStore store) {
-        StoredMessage message = new StoredMessage();
-        for (long next = store.nextMatching(SubjectFilter.ALL, 1);
-                next != 0;
-                next = store.nextMatching(SubjectFilter.ALL, next + 1)) {
-            store.read(next, message);
-        }
     }
 }

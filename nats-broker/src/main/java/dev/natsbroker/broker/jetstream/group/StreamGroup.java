@@ -5,6 +5,8 @@ import dev.natsbroker.broker.jetstream.engine.StreamHosting;
 import dev.natsbroker.broker.jetstream.journal.CommandLog;
 import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.jetstream.peer.Codec;
+import dev.natsbroker.broker.jetstream.peer.ReplicaProgress;
 import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
 import dev.natsbroker.broker.jetstream.replica.Manifest;
 import dev.natsbroker.broker.jetstream.replica.Replica;
@@ -18,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -28,28 +31,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StreamGroup implements ReplicaState {
 
-    /** Is notified on the group's lane. */
-    public interface Listener {
-
-        /** This server leads the group. */
-        void leading(GroupLead lead);
-
-        /** It leads no more, and the streams have stopped. */
-        void deposed();
-
-        /** Subscriptions were withdrawn: completes, on any thread, when what other servers have sent to them has arrived. */
-        CompletableFuture<Void> drain();
-    }
-
     private static final Duration TIDY_INTERVAL = Duration.ofSeconds(5);
 
     private final ReplicaContext context;
     private final StreamHosting hosting;
     private final Lane lane;
     private final CommitTimes times;
-    private final Listener listener;
+    private final GroupHost host;
     private final Replica replica;
     private final Call<ReadIndex.Question, ReadIndex> readIndex;
+    private final Call<RepairPages.Question, byte[]> repairPage;
     private final ReadBarrier barrier;
     private final FollowerReads reads;
     private volatile @Nullable GroupStores stores;
@@ -62,16 +53,17 @@ public final class StreamGroup implements ReplicaState {
             String name,
             Path directory,
             CommitTimes times,
-            Listener listener) {
+            GroupHost host) {
         this.context = context;
         this.hosting = hosting;
         this.lane = hosting.nextLane();
         this.times = times;
-        this.listener = listener;
+        this.host = host;
         this.replica = new Replica(context, lane, name, directory, this);
         this.readIndex = ReadIndex.CALL.about(name);
+        this.repairPage = RepairPages.CALL.about(name);
         this.barrier = new ReadBarrier(context, lane, replica, readIndex, this::committedPosition);
-        this.reads = new FollowerReads(lane, barrier, () -> stores, listener::drain);
+        this.reads = new FollowerReads(lane, barrier, () -> stores, host::drain);
     }
 
     /** The direct gets that this server answers while it does not lead. Thread-safe. */
@@ -105,6 +97,20 @@ public final class StreamGroup implements ReplicaState {
         return loaded == null ? null : loaded.copy(number);
     }
 
+    /** What the other servers are told of this replica. Thread-safe. */
+    public ReplicaProgress progress() {
+        GroupStores loaded = stores;
+        return new ReplicaProgress(
+                replica.completeAt(),
+                loaded == null ? Map.of() : loaded.repairs().missingMessages());
+    }
+
+    /** Why the store with a number cannot be served from here, or null. Thread-safe. */
+    public @Nullable String problemOf(long number) {
+        GroupStores loaded = stores;
+        return loaded == null ? null : loaded.repairs().problemOf(number);
+    }
+
     /** Has the streams refuse messages, so that there stays space to log deletions. Thread-safe. */
     public void full(boolean isFull) {
         GroupStores loaded = stores;
@@ -118,11 +124,15 @@ public final class StreamGroup implements ReplicaState {
     }
 
     @Override
-    public CompletableFuture<Void> load(Path directory, Manifest manifest, boolean toleratesDamage) {
+    public CompletableFuture<Void> load(Path directory, Manifest manifest, boolean scrubs) {
         return context.read(lane, () -> GroupNote.of(manifest)).thenCompose(note -> {
-            GroupStores loading = new GroupStores(context, hosting, lane, replica, directory, note, times);
+            GroupStores loading = new GroupStores(context, hosting, lane, replica, host, directory, note, times);
             stores = loading;
-            return loading.open(note.stores(), toleratesDamage).thenRun(() -> tidy(loading));
+            return loading.open(note, scrubs).thenRun(() -> {
+                Attempts attempts = new Attempts(context.pace(), lane);
+                context.calls().answer(repairPage, lane, question -> RepairPages.answer(loading, attempts, question));
+                tidy(loading);
+            });
         });
     }
 
@@ -136,11 +146,39 @@ public final class StreamGroup implements ReplicaState {
     @Override
     public void verify(Path directory, Manifest manifest) throws IOException {
         new StoreFolders(hosting.fileContext(new Inspection()), directory)
-                .open(GroupNote.of(manifest).stores(), opened -> {
+                .open(GroupNote.of(manifest), host::definitionOf, opened -> {
                     try (FileStreamStore store = opened.store()) {
-                        StoreFolders.readAll(store);
+                        store.repair().scrub();
+                        if (!store.isComplete()) {
+                            throw new DamagedReplicaException(
+                                    store.name() + " lacks " + store.repair().describe());
+                        }
                     }
                 });
+    }
+
+    @Override
+    public Manifest rebase(@Nullable Manifest own, Manifest other) {
+        GroupNote note = GroupNote.of(other).rebase(own == null ? null : GroupNote.of(own));
+        return new Manifest(other.mark(), other.folders(), Codec.encode(note));
+    }
+
+    @Override
+    public boolean isComplete() {
+        GroupStores loaded = stores;
+        return loaded != null && loaded.isComplete();
+    }
+
+    /** {@inheritDoc} A replica that is catching up acknowledges entries of streams that it cannot serve yet, so that it does not count here. */
+    @Override
+    public boolean mayForget(long index) {
+        long complete = host.servers().stream()
+                .mapToLong(server -> server.equals(context.self())
+                        ? replica.completeAt()
+                        : context.roster().progressOf(server, replica.group()).completeAt())
+                .filter(at -> at >= index)
+                .count();
+        return complete > host.servers().size() / 2;
     }
 
     @Override
@@ -153,7 +191,7 @@ public final class StreamGroup implements ReplicaState {
         loaded().log().lead(term);
         lead = new GroupLead(lane, loaded(), term.number());
         context.calls().answer(readIndex, lane, this::answer);
-        listener.leading(lead);
+        host.leading(lead);
     }
 
     @Override
@@ -161,7 +199,7 @@ public final class StreamGroup implements ReplicaState {
         Objects.requireNonNull(lead).end();
         lead = null;
         context.calls().forget(readIndex);
-        listener.deposed();
+        host.deposed();
         boolean isAtRest = loaded().isAtRest();
         if (!isAtRest) {
             loaded().abandon();
@@ -179,6 +217,7 @@ public final class StreamGroup implements ReplicaState {
     public CompletableFuture<Void> unload() {
         GroupStores loaded = stores;
         stores = null;
+        context.calls().forget(repairPage);
         return loaded == null ? CompletableFuture.completedFuture(null) : loaded.close();
     }
 
@@ -196,8 +235,8 @@ public final class StreamGroup implements ReplicaState {
         }
 
         @Override
-        public void assetDamaged(String finding) {
-            throw new DamagedReplicaException(finding);
+        public boolean hasReplicas() {
+            return true;
         }
     }
 }

@@ -34,9 +34,15 @@ public interface CommandLog {
     /** Notifies the log that a store has failed and takes no more changes. Any thread may call it. */
     default void assetFailed(Throwable cause) {}
 
+    /** Whether other servers hold the same stores. A store then gives up nothing that is damaged: it notes it as missing, to be repaired. */
+    default boolean hasReplicas() {
+        return false;
+    }
+
     /**
-     * Notifies the log that a store has found damage, before the store gives up what is hit. A log whose assets have sound copies elsewhere
-     * throws, so that nobody sees the loss.
+     * Notifies a log with replicas that a store in use has found damage.
+     *
+     * @param isInGroup whether changes are half done that belong together
      */
-    default void assetDamaged(String finding) {}
+    default void assetDamaged(long asset, boolean isInGroup) {}
 }

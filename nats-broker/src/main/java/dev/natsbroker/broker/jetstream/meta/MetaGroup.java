@@ -92,16 +92,12 @@ public final class MetaGroup implements ReplicaState {
     }
 
     @Override
-    public CompletableFuture<Void> load(Path directory, Manifest manifest, boolean toleratesDamage) {
+    public CompletableFuture<Void> load(Path directory, Manifest manifest, boolean scrubs) {
         if (manifest.note().length > 0) {
             take(catalog.stepTo(read(ByteBuffer.wrap(manifest.note()))));
         }
         return CompletableFuture.completedFuture(null);
     }
-
-    /** {@inheritDoc} The catalog is all in the manifest, which the other server has checked. */
-    @Override
-    public void verify(Path directory, Manifest manifest) {}
 
     @Override
     public CompletableFuture<Void> apply(List<ByteBuffer> blocks) {

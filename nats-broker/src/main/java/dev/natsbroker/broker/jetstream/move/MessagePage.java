@@ -30,12 +30,12 @@ public final class MessagePage {
     /** The page that begins at a sequence. */
     public static byte[] read(StreamStore store, long from) {
         DedupeTable ids = store.ids();
-        long firstId = numberAt(ids, from);
-        long limit = firstId + IDS_MAX < ids.nextNumber() ? sequenceOf(ids, firstId + IDS_MAX) : store.lastSequence();
+        long firstId = ids.numberAt(from);
+        long limit = firstId + IDS_MAX < ids.nextNumber() ? ids.sequenceOf(firstId + IDS_MAX) : store.lastSequence();
         MessagePage messages = new MessagePage();
         long end = messages.addMessages(store, from, limit);
         MessagePage all = new MessagePage();
-        ids.entries(firstId, numberAt(ids, end + 1))
+        ids.entries(firstId, ids.numberAt(end + 1))
                 .forEach((sequence, date, id, offset, length) -> all.room(length)
                         .putLong(sequence)
                         .putLong(date)
@@ -74,27 +74,6 @@ public final class MessagePage {
             page = ByteBuffer.allocate(2 * page.capacity() + bytes).put(page.flip());
         }
         return page;
-    }
-
-    /** The number of the first id whose sequence is at least {@code sequence}. */
-    private static long numberAt(DedupeTable ids, long sequence) {
-        long low = ids.firstNumber();
-        long high = ids.nextNumber();
-        while (low < high) {
-            long middle = (low + high) >>> 1;
-            if (sequenceOf(ids, middle) < sequence) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
-    }
-
-    private static long sequenceOf(DedupeTable ids, long number) {
-        long[] found = new long[1];
-        ids.entries(number, number + 1).forEach((sequence, date, id, offset, length) -> found[0] = sequence);
-        return found[0];
     }
 
     /** Appends a page that begins after the store's last sequence; returns whether it has reached the end of the other store. */

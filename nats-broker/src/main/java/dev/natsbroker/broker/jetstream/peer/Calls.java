@@ -71,9 +71,15 @@ public final class Calls implements AutoCloseable {
      * @return completes on {@code owner}; fails with the {@link JetStreamException} of the other server, or with 10008 if that does not answer
      */
     public <Q, A> CompletableFuture<A> ask(String server, Call<Q, A> call, Q question, Executor owner) {
+        return ask(server, call, question, owner, PATIENCE);
+    }
+
+    /** The same with another timeout, for large answers. */
+    public <Q, A> CompletableFuture<A> ask(
+            String server, Call<Q, A> call, Q question, Executor owner, Duration timeout) {
         long number = numbers.incrementAndGet();
         CompletableFuture<A> answer = ask(number, server, call, question, owner);
-        pace.after(PATIENCE, owner, () -> refuse(number, JetStreamError.CLUSTER_NOT_AVAILABLE.toError()));
+        pace.after(timeout, owner, () -> refuse(number, JetStreamError.CLUSTER_NOT_AVAILABLE.toError()));
         return answer;
     }
 

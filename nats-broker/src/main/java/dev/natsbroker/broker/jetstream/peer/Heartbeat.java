@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param presence whether it stays
  * @param clockMillis what its clock shows, since 1970; 0 if it does not tell
  * @param isExtension whether it has joined over a leaf node connection: it leaves the lead of the meta group to the hub
+ * @param replicas its replicas by the names of their groups; null from version 0.2.0
  */
 public record Heartbeat(
         ServerProfile profile,
@@ -25,7 +26,8 @@ public record Heartbeat(
         @Nullable List<Usage> usage,
         Presence presence,
         long clockMillis,
-        boolean isExtension) {
+        boolean isExtension,
+        @Nullable Map<String, ReplicaProgress> replicas) {
 
     /** Whether a server stays. */
     public enum Presence {

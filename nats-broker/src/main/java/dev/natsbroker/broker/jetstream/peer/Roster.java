@@ -64,6 +64,24 @@ public final class Roster {
         return heard != null && isRecent(heard) && heard.heartbeat.presence() == Heartbeat.Presence.STAYING;
     }
 
+    /** What a server has said last of its replica of a group. */
+    public ReplicaProgress progressOf(String server, String group) {
+        Heard heard = servers.get(server);
+        if (heard == null) {
+            return ReplicaProgress.UNKNOWN;
+        }
+        Map<String, ReplicaProgress> replicas = heard.heartbeat.replicas();
+        return replicas == null
+                ? ReplicaProgress.ALWAYS_COMPLETE
+                : replicas.getOrDefault(group, ReplicaProgress.UNKNOWN);
+    }
+
+    /** Whether a server runs version 0.2.0, which gives other replicas all its files or nothing. */
+    public boolean copiesFilesOnly(String server) {
+        Heard heard = servers.get(server);
+        return heard != null && heard.heartbeat.replicas() == null;
+    }
+
     /** The server that serves a group, or null. */
     public @Nullable String leaderOf(long group) {
         String leader = null;

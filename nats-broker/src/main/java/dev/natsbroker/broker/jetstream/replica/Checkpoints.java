@@ -4,9 +4,12 @@ import dev.natsbroker.broker.replication.LogMark;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +27,11 @@ final class Checkpoints {
     private volatile Manifest last = Manifest.EMPTY;
     private volatile @Nullable Instant writtenAt;
     private volatile long writeNanos;
+    /** The checkpoints that the log has not been told of. */
+    private final Deque<LogMark> unreleased = new ArrayDeque<>();
+
     private long begunAt;
+    private boolean isComplete;
     private boolean isRequested;
     private boolean isRunning;
     private boolean isWriting;
@@ -36,14 +43,30 @@ final class Checkpoints {
     }
 
     /** The state was loaded from this checkpoint. */
-    void startAt(Manifest manifest) {
+    void startAt(Manifest manifest, boolean lacksNothing) {
         last = manifest;
+        isComplete = lacksNothing;
         bytesSince.set(0);
         begunAt = context.pace().nanoTime();
     }
 
     Manifest last() {
         return last;
+    }
+
+    /** Whether the files of the last checkpoint lack nothing. */
+    boolean isComplete() {
+        return isComplete;
+    }
+
+    /** The latest checkpoint up to which the log may forget, unless that was returned before; else null. */
+    @Nullable
+    LogMark release(LongPredicate mayForget) {
+        LogMark released = null;
+        while (!unreleased.isEmpty() && mayForget.test(unreleased.element().index())) {
+            released = unreleased.remove();
+        }
+        return released;
     }
 
     /** Thread-safe. */
@@ -77,10 +100,11 @@ final class Checkpoints {
     }
 
     /** @param committed completes when all that was captured is committed */
-    CompletableFuture<Void> write(ReplicaState.Capture capture, CompletableFuture<LogMark> committed) {
+    CompletableFuture<Void> write(
+            ReplicaState.Capture capture, CompletableFuture<LogMark> committed, boolean lacksNothing) {
         isRunning = true;
         isRequested = false;
-        startAt(last);
+        startAt(last, isComplete);
         return committed
                 .thenCompose(mark -> {
                     isWriting = true;
@@ -88,6 +112,8 @@ final class Checkpoints {
                 })
                 .thenAccept(written -> {
                     last = written;
+                    isComplete = lacksNothing;
+                    unreleased.add(written.mark());
                     writtenAt = context.clock().now();
                     writeNanos = context.pace().nanoTime() - begunAt;
                     capture.done().run();

@@ -4,10 +4,13 @@ import dev.natsbroker.broker.jetstream.peer.Call;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a replica asks another one to copy its checkpoint. */
+/** What a replica asks another one whose checkpoint it needs. Files are copied only from and to servers of version 0.2.0. */
 final class CopyCalls {
 
-    /** Asks for a checkpoint at or after an index. */
+    /** Asks for the manifest of a checkpoint at or after an index. */
+    static final Call<Long, Manifest> MANIFEST = new Call<>("manifest", Long.class, Manifest.class);
+
+    /** Asks for its files as well. */
     static final Call<Long, Offer> OFFER = new Call<>("copy-offer", Long.class, Offer.class);
 
     /** Asks for a piece of a file; a short one is the last. */
@@ -22,12 +25,10 @@ final class CopyCalls {
      * The files of a checkpoint.
      *
      * @param number names the offer
-     * @param manifest null if this replica is damaged itself
+     * @param manifest null if that replica is damaged itself
      * @param files their paths below the data folder, with slashes
      */
-    record Offer(long number, @Nullable Manifest manifest, List<String> files) {
-        static final Offer DAMAGED = new Offer(0, null, List.of());
-    }
+    record Offer(long number, @Nullable Manifest manifest, List<String> files) {}
 
     /** @param file a place in the list of the offer */
     record Piece(long offer, int file, long position) {}

@@ -14,8 +14,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets other replicas copy the last checkpoint. No further one is written meanwhile, so that its files stay as they are and the log keeps what
- * follows. Owned by the replica's lane.
+ * Gives other replicas the last checkpoint. While one of version 0.2.0 copies its files no further one is written, so that they stay as they are and
+ * the log keeps what follows. Owned by the replica's lane.
  */
 final class CopySource {
 
@@ -46,9 +46,18 @@ final class CopySource {
         offer = null;
     }
 
-    CompletableFuture<CopyCalls.Offer> offer(long index) {
+    CompletableFuture<Manifest> manifest(long index) {
         Manifest manifest = checkpoints.last();
         if (manifest.mark().index() < index) {
+            checkpoints.request();
+            return Attempts.unavailable();
+        }
+        return CompletableFuture.completedFuture(manifest);
+    }
+
+    CompletableFuture<CopyCalls.Offer> offer(long index) {
+        Manifest manifest = checkpoints.last();
+        if (manifest.mark().index() < index || !checkpoints.isComplete()) {
             checkpoints.request();
             return Attempts.unavailable();
         }

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.replica;
 
-/** The files of a replica do not hold what was written: another replica has to provide them. */
+/** A replica does not know what its files should hold: another replica has to tell it. */
 public final class DamagedReplicaException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   load ──► follow ◄──► lead
  *    ▲ ▲       │           │ deposed with unconfirmed changes, or failed
  *    │ └───────┼─ unload ◄─┘
- *    └─ copy ◄─┘ damaged, or too far behind
+ *    └─ copy ◄─┘ manifest damaged, or too far behind
  * </pre>
  *
  * <p>Owned by its lane, except where noted.
@@ -37,6 +37,10 @@ public final class Replica {
 
     private static final Duration TICK = Duration.ofMillis(250);
     private static final Duration RETRY = Duration.ofSeconds(1);
+
+    /** For so long a replica that lacks something leaves an election to complete ones. It may have the only log that can win. */
+    private static final Duration INCOMPLETE_DELAY = Duration.ofSeconds(2);
+
     private static final int READ_BYTES = 1 << 20;
     private static final long NO_COPY = Long.MIN_VALUE;
 
@@ -54,7 +58,7 @@ public final class Replica {
     private final ReplicaFiles files;
     private final Checkpoints checkpoints;
     private final CopySource copies;
-    private final Repair repair;
+    private final CheckpointFetch fetch;
     private final Trouble trouble;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -62,6 +66,7 @@ public final class Replica {
     private volatile @Nullable Instant leaderSince;
     private volatile LogMark applied = LogMark.START;
     private volatile Condition condition = Condition.UNLOADED;
+    private volatile long completeAt = -1;
     private long committed = -1;
     /** Up to this index there is nothing more to read. */
     private long exhausted = -1;
@@ -73,12 +78,13 @@ public final class Replica {
     private volatile long wantedCopy = NO_COPY;
 
     private boolean isDamaged;
-    private boolean toleratesDamage;
+    private boolean scrubs;
     private boolean hasGivenUpTerm;
     private boolean isEligible;
     private boolean isBusy;
     private boolean isClosing;
     private long retryAt;
+    private long otherLeaderAt;
 
     /** A replica in {@code directory} that does nothing before {@link #open}. */
     public Replica(ReplicaContext context, Executor lane, String group, Path directory, ReplicaState state) {
@@ -89,27 +95,38 @@ public final class Replica {
         this.files = new ReplicaFiles(context.disk(), directory);
         this.checkpoints = new Checkpoints(context, lane, files);
         this.copies = new CopySource(context, lane, files, checkpoints);
-        this.repair = new Repair(context, lane, group, files, state);
+        this.fetch = new CheckpointFetch(context, lane, group, files, state);
         this.trouble = new Trouble(context.log(), group);
         this.retryAt = context.pace().nanoTime();
+        this.otherLeaderAt = retryAt;
     }
 
     /** Opens the log, see {@link Consensus.Membership}. Called in the background, until it succeeds. */
     public void open(Map<String, String> founding, boolean isFounding, String firstLeader) throws IOException {
         LogMark checkpoint = files.mark();
         Folders.make(context.disk(), files.log());
-        repair.knowFounders(founding.keySet());
+        fetch.knowFounders(founding.keySet());
         log = context.consensus()
                 .open(
                         new Consensus.Membership(group, files.log(), founding, isFounding, firstLeader, checkpoint),
                         new Events());
+        context.calls()
+                .answer(
+                        CopyCalls.MANIFEST.about(group),
+                        lane,
+                        index -> isSound() ? copies.manifest(index) : Attempts.unavailable());
         context.calls().answer(CopyCalls.OFFER.about(group), lane, this::offer);
         context.calls().answer(CopyCalls.PIECE.about(group), lane, copies::read);
         context.calls().answer(CopyCalls.DAMAGE.about(group), lane, finding -> {
-            fail(new DamagedReplicaException(finding));
+            scrub(finding);
             return CompletableFuture.completedFuture(true);
         });
         lane.execute(this::tick);
+    }
+
+    /** The name of its group. Thread-safe. */
+    public String group() {
+        return group;
     }
 
     /** The log, once it is open. Thread-safe. */
@@ -126,9 +143,18 @@ public final class Replica {
                 group,
                 known,
                 applied.index(),
-                condition == Condition.SOUND && wantedCopy == NO_COPY,
+                isSound(),
                 problem == null ? known.trouble() : problem,
                 checkpoints.status());
+    }
+
+    private boolean isSound() {
+        return condition == Condition.SOUND && wantedCopy == NO_COPY;
+    }
+
+    /** The highest index at which the state has lacked nothing; -1 if there was none. Thread-safe. */
+    public long completeAt() {
+        return completeAt;
     }
 
     /** Since when this replica leads; null if it does not. Thread-safe. */
@@ -139,6 +165,17 @@ public final class Replica {
     /** Has a checkpoint written soon. */
     public void requestCheckpoint() {
         checkpoints.request();
+    }
+
+    /** The files have got so many bytes that did not come by the log, and are not durable before a checkpoint. */
+    public void grown(long bytes) {
+        checkpoints.grown(bytes);
+    }
+
+    /** Whether a checkpoint runs, or is about to. */
+    public boolean isCheckpointing() {
+        step();
+        return checkpoints.isRunning();
     }
 
     private void tick() {
@@ -153,13 +190,14 @@ public final class Replica {
             return;
         }
         updateEligibility();
+        releaseLog();
         if (isBusy) {
             return;
         }
-        if (condition == Condition.SOUND && wantedCopy == NO_COPY && checkpoints.isDue() && !copies.isInUse()) {
+        if (isSound() && checkpoints.isDue() && !copies.isInUse()) {
             checkpoint();
         }
-        if (condition == Condition.SOUND && wantedCopy == NO_COPY && !isClosing) {
+        if (isSound() && !isClosing) {
             advance();
         } else if (!checkpoints.isRunning()) {
             replaceState();
@@ -168,10 +206,28 @@ public final class Replica {
 
     /** A replica that has given up a term must lose it before it stands again. */
     private void updateEligibility() {
-        boolean may = condition == Condition.SOUND && wantedCopy == NO_COPY && !hasGivenUpTerm;
+        boolean may = isSound() && !hasGivenUpTerm && (state.isComplete() || term != null || lacksLeader());
         if (may != isEligible) {
             isEligible = may;
             log().eligible(may);
+        }
+    }
+
+    private boolean lacksLeader() {
+        String leader = log().status().leader();
+        if (leader != null && !leader.equals(context.self())) {
+            otherLeaderAt = context.pace().nanoTime();
+        }
+        return context.pace().hasPassed(INCOMPLETE_DELAY, otherLeaderAt);
+    }
+
+    private void releaseLog() {
+        if (isSound() && state.isComplete()) {
+            completeAt = Math.max(completeAt, applied.index());
+        }
+        LogMark released = isClosing ? null : checkpoints.release(state::mayForget);
+        if (released != null) {
+            log().checkpointed(released);
         }
     }
 
@@ -214,19 +270,23 @@ public final class Replica {
     }
 
     private CompletableFuture<Void> load() {
-        boolean tolerates = toleratesDamage;
-        toleratesDamage = false;
         condition = Condition.SPOILED;
-        return context.read(lane, () -> files.revert(tolerates))
-                .thenCompose(manifest ->
-                        state.load(files.data(), manifest, tolerates).thenRun(() -> loaded(manifest)));
+        return context.read(lane, files::takeDamageMark)
+                .thenCompose(isMarked -> {
+                    scrubs |= isMarked;
+                    return context.read(lane, files::revert);
+                })
+                .thenCompose(
+                        manifest -> state.load(files.data(), manifest, scrubs).thenRun(() -> loaded(manifest)));
     }
 
     private void loaded(Manifest manifest) {
         condition = Condition.SOUND;
         applied = manifest.mark();
         exhausted = applied.index();
-        checkpoints.startAt(manifest);
+        scrubs = false;
+        otherLeaderAt = context.pace().nanoTime();
+        checkpoints.startAt(manifest, state.isComplete());
     }
 
     private CompletableFuture<Void> follow() {
@@ -255,8 +315,10 @@ public final class Replica {
                     CompletableFuture<LogMark> mark =
                             term == null ? CompletableFuture.completedFuture(applied) : term.committed();
                     return checkpoints
-                            .write(capture, mark.whenComplete((reached, failure) -> copies.withdraw()))
-                            .thenRun(() -> log().checkpointed(checkpoints.last().mark()))
+                            .write(
+                                    capture,
+                                    mark.whenComplete((reached, failure) -> copies.withdraw()),
+                                    state.isComplete())
                             .thenRunAsync(this::step, lane);
                 })
                 .exceptionally(failure -> {
@@ -266,51 +328,28 @@ public final class Replica {
     }
 
     private CompletableFuture<CopyCalls.Offer> offer(long index) {
-        if (isDamaged) {
-            return CompletableFuture.completedFuture(CopyCalls.Offer.DAMAGED);
-        }
-        return condition == Condition.SOUND && !checkpoints.isWriting() ? copies.offer(index) : Attempts.unavailable();
+        return isSound() && state.isComplete() && !checkpoints.isWriting()
+                ? copies.offer(index)
+                : Attempts.unavailable();
     }
 
     private CompletableFuture<Void> copy() {
-        CompletableFuture<Void> marked =
-                isDamaged ? context.write(lane, files::markDamaged) : CompletableFuture.completedFuture(null);
-        return marked.thenCompose(done -> Repair.startOf(log()))
-                .thenComposeAsync(start -> repair.fetch(log().status(), Math.max(start, wantedCopy)), lane)
-                .thenCompose(copied -> copied.map(this::install).orElseGet(this::continueDamaged))
-                .exceptionally(failure -> {
-                    report("waits for a copy from another server ("
-                            + Attempts.causeOf(failure).getMessage() + "): start those that are down");
-                    retryAt = context.pace().nanoTime() + TICK.toNanos();
-                    return null;
-                });
-    }
-
-    private CompletableFuture<Void> install(Manifest manifest) {
-        return unload().thenCompose(unloaded -> context.write(lane, () -> files.install(manifest)))
-                .thenRun(() -> {
+        return fetch.fetch(log(), wantedCopy, !isDamaged)
+                .thenCompose(replacement -> unload().thenCompose(unloaded -> context.read(lane, replacement::install)))
+                .thenAccept(manifest -> {
                     isDamaged = false;
                     if (wantedCopy <= manifest.mark().index()) {
                         wantedCopy = NO_COPY;
                     }
-                    checkpoints.startAt(manifest);
+                    checkpoints.startAt(manifest, false);
                     log().checkpointed(manifest.mark());
+                })
+                .exceptionally(failure -> {
+                    report("waits for the checkpoint of another server ("
+                            + Attempts.causeOf(failure).getMessage() + "): start those that are down");
+                    retryAt = context.pace().nanoTime() + TICK.toNanos();
+                    return null;
                 });
-    }
-
-    private CompletableFuture<Void> continueDamaged() {
-        if (!isDamaged) {
-            return Attempts.unavailable();
-        }
-        context.log()
-                .error("JetStream: all replicas of group " + group
-                        + " are damaged, this one continues with what it can read:"
-                        + " look at 'lost' in the infos of its streams, and restore them from a backup");
-        isDamaged = false;
-        toleratesDamage = true;
-        wantedCopy = NO_COPY;
-        checkpoints.request();
-        return CompletableFuture.completedFuture(null);
     }
 
     private CompletableFuture<Void> unload() {
@@ -320,7 +359,13 @@ public final class Replica {
         return state.unload();
     }
 
-    /** The state cannot be trusted any more: it is loaded again, from another server if {@code failure} says that it is damaged. */
+    /** The state is loaded again and read completely, so that it finds its damage. */
+    public void scrub(String finding) {
+        scrubs = true;
+        fail(new IOException("it is damaged: " + finding));
+    }
+
+    /** The state cannot be trusted any more: it is loaded again, with the manifest of another server if {@code failure} says that its own is damaged. */
     public void fail(Throwable failure) {
         Throwable cause = Attempts.causeOf(failure);
         if (cause instanceof ForgottenException forgotten) {
@@ -334,6 +379,8 @@ public final class Replica {
         } else if (!(cause instanceof JetStreamException)) {
             report("has failed and is tried again; check this server's disk and its free space: " + cause);
             retryAt = context.pace().nanoTime() + RETRY.toNanos();
+        } else if (condition == Condition.SPOILED) {
+            retryAt = context.pace().nanoTime() + TICK.toNanos();
         }
         spoil();
         endTerm();
@@ -379,9 +426,9 @@ public final class Replica {
         lane.execute(() -> {
             isClosing = true;
             trouble.silence();
-            repair.cancel();
+            fetch.cancel();
             copies.withdraw();
-            List.of(CopyCalls.OFFER, CopyCalls.PIECE, CopyCalls.DAMAGE)
+            List.of(CopyCalls.MANIFEST, CopyCalls.OFFER, CopyCalls.PIECE, CopyCalls.DAMAGE)
                     .forEach(call -> context.calls().forget(call.about(group)));
             checkpoints.request();
             step();

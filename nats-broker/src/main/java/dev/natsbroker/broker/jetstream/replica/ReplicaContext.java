@@ -4,6 +4,7 @@ import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.SideBySide;
 import dev.natsbroker.broker.jetstream.peer.Calls;
 import dev.natsbroker.broker.jetstream.peer.Pace;
+import dev.natsbroker.broker.jetstream.peer.Roster;
 import dev.natsbroker.broker.replication.Consensus;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
@@ -18,6 +19,7 @@ import java.util.concurrent.Executor;
  * @param self the name of this server
  * @param consensus opens the logs
  * @param calls reaches the other servers
+ * @param roster what they have said last
  * @param pace the time between servers
  * @param clock the broker's clock
  * @param disk the file layer
@@ -29,6 +31,7 @@ public record ReplicaContext(
         String self,
         Consensus consensus,
         Calls calls,
+        Roster roster,
         Pace pace,
         BrokerClock clock,
         Disk disk,

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *   log/             the replicated log and the votes
  *   data/manifest    the last checkpoint
  *   data/FOLDER/…    what it names
- *   data/damaged     there from the moment damage is found until it is repaired
- *   incoming/        the data of another replica, while it is being copied
+ *   data/damaged     version 0.2.0 has found damage, and has not repaired it
+ *   incoming/        the data of a replica of version 0.2.0, while it is being copied
  *   outdated/        the data that it replaces, while that is being removed
  * </pre>
  */
@@ -44,7 +44,8 @@ record ReplicaFiles(Disk disk, Path root) {
     }
 
     /** The last checkpoint; null if its manifest is damaged or missing. A new replica gets an empty one. */
-    private @Nullable Manifest manifest() throws IOException {
+    @Nullable
+    Manifest manifest() throws IOException {
         Manifest found = manifestIn(data()).read();
         if (found != null || disk.list(data()).stream().anyMatch(disk::isDirectory)) {
             return found;
@@ -71,15 +72,12 @@ record ReplicaFiles(Disk disk, Path root) {
     }
 
     /** Goes back to the last checkpoint: the log makes later folders again if they were committed. */
-    Manifest revert(boolean toleratesDamage) throws IOException {
+    Manifest revert() throws IOException {
         Manifest manifest = manifest();
         if (manifest == null) {
             throw new DamagedReplicaException(data().resolve(MANIFEST) + " is missing or damaged");
         }
-        if (!toleratesDamage && disk.exists(damageMark())) {
-            throw new DamagedReplicaException("an earlier run has found damage in " + data());
-        }
-        disk.delete(damageMark());
+        Folders.remove(disk, incoming());
         disk.syncDirectory(data()); // after a kill, a loss of power could still bring back the manifest before this one
         Set<String> named = Set.copyOf(manifest.folders());
         for (Path folder : disk.list(data())) {
@@ -91,10 +89,13 @@ record ReplicaFiles(Disk disk, Path root) {
         return manifest;
     }
 
-    /** Opening a store mends some damage by giving up what it has hit, so that a restart would not find it again. */
-    void markDamaged() throws IOException {
-        disk.open(damageMark()).close();
-        disk.syncDirectory(data());
+    /** Whether version 0.2.0 has found damage; says so once. */
+    boolean takeDamageMark() throws IOException {
+        boolean isThere = disk.exists(damageMark());
+        if (isThere) {
+            disk.delete(damageMark());
+        }
+        return isThere;
     }
 
     void clearIncoming() throws IOException {

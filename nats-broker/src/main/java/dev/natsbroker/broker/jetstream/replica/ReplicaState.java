@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What the blocks of a log build up. Called on the replica's lane, where the futures complete, except for {@link #verify}. */
+/** What the blocks of a log build up. Called on the replica's lane, where the futures complete, except where noted. */
 public interface ReplicaState {
 
     /**
@@ -23,18 +23,42 @@ public interface ReplicaState {
     record Capture(List<String> folders, Supplier<byte[]> note, SideBySide.Work write, Runnable done) {}
 
     /**
-     * Reads a checkpoint. {@link #unload} follows even if it fails.
+     * Reads a checkpoint. {@link #unload} follows even if it fails. What is damaged in it, the state repairs by itself.
      *
-     * @param toleratesDamage whether to continue with what can be read; otherwise damage is a {@link DamagedReplicaException}
+     * @param scrubs whether to read all of it, because it is known to be damaged somewhere
+     * @return fails with a {@link DamagedReplicaException} if the manifest is of no use
      */
-    CompletableFuture<Void> load(Path directory, Manifest manifest, boolean toleratesDamage);
+    CompletableFuture<Void> load(Path directory, Manifest manifest, boolean scrubs);
 
     /**
-     * Reads all of a checkpoint that came from another replica. Called in the background.
+     * Reads all of a checkpoint whose files came from another replica. Called in the background.
      *
      * @throws DamagedReplicaException if any of it is damaged
      */
-    void verify(Path directory, Manifest manifest) throws IOException;
+    default void verify(Path directory, Manifest manifest) throws IOException {}
+
+    /**
+     * The manifest with which this replica's files go on from the checkpoint of another one: loading it finds out what they lack. Called in the
+     * background.
+     *
+     * @param own null if it is damaged
+     */
+    default Manifest rebase(@Nullable Manifest own, Manifest other) {
+        return other;
+    }
+
+    /** Whether the state is loaded, and lacks nothing of what it has applied or skipped. */
+    default boolean isComplete() {
+        return true;
+    }
+
+    /**
+     * Whether the log may forget its entries up to a checkpoint. A replica that lacks them skips them, and gives up those that it has: a majority
+     * must be able to do without.
+     */
+    default boolean mayForget(long index) {
+        return true;
+    }
 
     /** Applies committed blocks. */
     CompletableFuture<Void> apply(List<ByteBuffer> blocks);

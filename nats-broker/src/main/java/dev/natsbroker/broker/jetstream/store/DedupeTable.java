@@ -167,6 +167,26 @@ public final class DedupeTable {
         return head == tail ? 0 : chunk(tail - 1).sequences[at(tail - 1)];
     }
 
+    /** The sequence of an entry that is there. */
+    public long sequenceOf(long number) {
+        return chunk(number).sequences[at(number)];
+    }
+
+    /** The number of the first entry whose sequence is at least {@code sequence}; {@link #nextNumber} if there is none. */
+    public long numberAt(long sequence) {
+        long low = head;
+        long high = tail;
+        while (low < high) {
+            long middle = (low + high) >>> 1;
+            if (sequenceOf(middle) < sequence) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
     /** The entries from one number to before another, as far as they are there. */
     public Entries entries(long fromNumber, long toNumber) {
         long from = Math.max(head, fromNumber);

@@ -193,6 +193,11 @@ public interface StreamStore extends AutoCloseable {
     @Nullable
     StoreDamage damage();
 
+    /** Whether it lacks nothing that other replicas may have; any thread may ask. One that does must not be served. */
+    default boolean isComplete() {
+        return true;
+    }
+
     /** Whether the store takes no writes at the moment because the device is full. */
     boolean isFull();
 

@@ -111,6 +111,15 @@ public final class SubjectTable {
         return id;
     }
 
+    /** Counts one more message, wherever its sequence lies among those of its subject: for a message that is repaired. */
+    public void addAnywhere(byte[] subject, int offset, int length, long sequence) {
+        int known = find(subject, offset, length);
+        long last = known == NONE ? sequence : Math.max(last(known), sequence);
+        int id = add(subject, offset, length, sequence);
+        first(id, Math.min(first(id), sequence));
+        last(id, last);
+    }
+
     /** Counts one message less; with the last one the subject goes. Returns whether it has gone. */
     public boolean removeOne(int id) {
         if (count(id) > 1) {

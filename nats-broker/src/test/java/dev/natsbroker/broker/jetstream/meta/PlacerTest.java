@@ -39,7 +39,8 @@ class PlacerTest {
                         null,
                         isOnline ? Heartbeat.Presence.STAYING : Heartbeat.Presence.GONE,
                         0,
-                        false));
+                        false,
+                        Map.of()));
     }
 
     private List<String> place(int replicas, long bytes, @Nullable String uniqueTag) {

@@ -2,7 +2,6 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.replication.Consensus;
@@ -10,7 +9,6 @@ import dev.natsbroker.broker.replication.Consensus.Membership;
 import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 final class ClusterSimulation {
 
     private static final int STEPS = 250;
-    /** The only server whose files are damaged or lost, so that this is always a minority. */
+    /** The only server that loses more than single messages, so that this is always a minority. */
     private static final String FRAGILE = "S2";
 
     final World world;
@@ -34,11 +32,15 @@ final class ClusterSimulation {
     private final int size;
     private final boolean hasBadDisk;
 
+    /** Whether messages are damaged on all servers, each on one of them. The fragile server loses no others then. */
+    private final boolean damagesAll;
+
     ClusterSimulation(long seed) {
         this.world = new World(seed);
         this.client = new SimulatedClient(world);
         this.size = world.any(List.of(3, 3, 4, 5));
         this.hasBadDisk = world.random.nextBoolean();
+        this.damagesAll = hasBadDisk && seed % 2 == 0;
     }
 
     /** Starts the servers, and waits until they have found each other. */
@@ -72,10 +74,12 @@ final class ClusterSimulation {
         awaitHealth();
         ledgers.forEach(this::audit);
         deleteAll();
-        ledgers.forEach(ledger -> ledger.debtors()
+        ledgers.forEach(ledger -> ledger.debtors().stream()
+                .filter(server -> !damagesAll) // a get that finds damage is not answered
                 .forEach(server -> world.faults.add(server + " has dropped a direct get of " + ledger.kind)));
         assertThat(world.faults)
-                .filteredOn(fault -> !hasBadDisk || !fault.startsWith(FRAGILE))
+                .filteredOn(fault -> !hasBadDisk || !fault.startsWith(FRAGILE) || fault.contains("no replica has"))
+                .filteredOn(fault -> !damagesAll || !fault.contains("is damaged and is repaired"))
                 .isEmpty();
         assertThat(groups.keySet()).filteredOn(name -> name.endsWith("meta")).hasSize(1);
         return ledgers.stream().mapToInt(Ledger::acknowledged).sum();
@@ -153,7 +157,11 @@ final class ClusterSimulation {
                 client.order("STREAM.DELETE.passing", "");
                 client.order("STREAM.CREATE.passing", "{'name':'passing','num_replicas':3}");
             }
-            default -> world.servers.get(FRAGILE).disk.failWrites(file -> hasBadDisk && isOfReplica(file));
+            default -> world.servers.get(FRAGILE).disk.failWrites(file -> hasBadDisk && Damage.isOfReplica(file));
+        }
+        if (damagesAll && server.isAlive()) {
+            int share = server.name.charAt(1) - '1';
+            new Damage(world, server.disk).toMessages(number -> number % size == share && world.random.nextInt(3) == 0);
         }
     }
 
@@ -180,33 +188,22 @@ final class ClusterSimulation {
         });
     }
 
-    private static boolean isOfReplica(Path file) {
-        return file.toString().contains("cluster") && !file.toString().contains("identity");
-    }
-
     private SimulatedDisk damaged(SimulatedDisk disk) {
-        List<Path> files = disk.files(ClusterSimulation::isOfReplica);
-        if (files.isEmpty() || world.random.nextInt(4) == 0) {
-            world.tell("empty disk");
-            groups.values().forEach(group -> group.wipe(FRAGILE));
-            return new SimulatedDisk(world.random.nextLong());
+        if (!damagesAll && world.random.nextInt(4) == 0) {
+            return emptyDisk(FRAGILE);
         }
-        Path path = world.any(files);
-        try (DiskFile file = disk.open(path)) {
-            int how = file.size() == 0 ? 0 : world.random.nextInt(3);
-            world.tell("damage " + how + " to " + path);
-            switch (how) {
-                case 0 -> disk.delete(path);
-                case 1 -> file.truncate(world.random.nextLong(file.size()));
-                default -> disk.flipRandomBit(path);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        new Damage(world, disk).toAnyOf(file -> !damagesAll || !Damage.isSegment(file));
         return disk;
     }
 
-    private void awaitHealth() {
+    /** The next disk of a server that has lost its logs, too. */
+    SimulatedDisk emptyDisk(String server) {
+        world.tell("empty disk");
+        groups.values().forEach(group -> group.wipe(server));
+        return new SimulatedDisk(world.random.nextLong());
+    }
+
+    void awaitHealth() {
         for (SimulatedServer server : world.servers.values()) {
             ClusterFigures figures = server.figures();
             for (int i = 0;

@@ -86,7 +86,7 @@ final class Ledger {
         } else if (choice == 8 && kind == Kind.LOG && last() > 8) {
             purge(last() / 4);
         } else {
-            publish(choice == 9 && !sent.isEmpty() ? world.any(sent) : "message-" + sent.size());
+            publish(choice == 9 && !sent.isEmpty() ? world.any(sent) : "message-" + sent.size() + ';');
         }
     }
 

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.store.file;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /** Little-endian numbers in byte arrays. */
@@ -35,5 +36,20 @@ final class Bytes {
 
     static long getLong(byte[] bytes, int at) {
         return (long) LONGS.get(bytes, at);
+    }
+
+    static ByteBuffer wrap(byte[] bytes) {
+        return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    /** Reads a length (u32) and so many bytes. */
+    static byte[] takeSized(ByteBuffer source) {
+        int length = source.getInt();
+        if (length < 0 || length > source.remaining()) {
+            throw new IllegalArgumentException("A length of " + length + " with " + source.remaining() + " bytes left");
+        }
+        byte[] bytes = new byte[length];
+        source.get(bytes);
+        return bytes;
     }
 }

@@ -59,6 +59,8 @@ final class CheckpointCapture {
             startFreshIfMostlyDead();
             core.writer.flush();
             core.checkpointNumber++;
+            core.checkpointPosition = position;
+            core.erasedAt = Math.min(core.erasedAt, position);
             dropDead();
             captureForces(work);
         } catch (DiskFullException e) {
@@ -130,7 +132,8 @@ final class CheckpointCapture {
         List<Segment> dead = new ArrayList<>();
         boolean oldest = true;
         for (Segment segment : core.segments.all()) {
-            boolean needless = segment.messages == 0 && !segment.damaged && (oldest || segment.needless);
+            boolean mayHoldLost = segment.damaged && !core.context.log().hasReplicas();
+            boolean needless = segment.messages == 0 && !mayHoldLost && (oldest || segment.needless);
             if (needless && segment.sealed && segment != core.segments.newest()) {
                 dead.add(segment);
                 forgetFiles(segment, segment.generation);
@@ -238,7 +241,13 @@ final class CheckpointCapture {
             }
         }
         return new CheckpointFile(
-                core.checkpointNumber, position, core.last, core.lastTime, consumers.nextId(), entries);
+                core.checkpointNumber,
+                position,
+                core.last,
+                core.lastTime,
+                consumers.nextId(),
+                entries,
+                core.missing.encode());
     }
 
     void done(StoreCheckpoint work) {
@@ -276,15 +285,8 @@ final class CheckpointCapture {
         } else if (contents != null) {
             forgetFiles(segment, segment.generation);
             core.reader.forget(segment);
-            core.segments.closeFile(segment);
-            core.segments.dropIndex(segment);
-            segment.generation = contents.generation();
-            segment.compactedAt = compaction.number();
-            segment.length = contents.length();
-            segment.written = contents.length();
+            core.segments.replaceFile(segment, contents, compaction.number());
             segment.indexed = true;
-            segment.subjects = null;
-            segment.countStored(contents);
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.List;
  *   body of a {@link FileFrame}:
  *   number u64 | journal position u64 | last sequence u64 | last time i64 | next consumer id u32 | segments n u32
  *   | n × (first u64 | last u64 | last time i64 | generation u32 | length u32 | flags u8: 1 sealed, 2 has an index file)
+ *   | {@link MissingData}
  * </pre>
  *
  * @param number counts the stream's checkpoints
@@ -23,9 +24,16 @@ import java.util.List;
  * @param lastTime its time
  * @param nextConsumer the id that the next consumer gets
  * @param segments the segments, oldest first
+ * @param missing what a replica lacks; empty if it is complete
  */
 record CheckpointFile(
-        long number, long position, long last, long lastTime, int nextConsumer, List<SegmentEntry> segments) {
+        long number,
+        long position,
+        long last,
+        long lastTime,
+        int nextConsumer,
+        List<SegmentEntry> segments,
+        byte[] missing) {
     private static final int FIXED = 40;
     private static final int SEGMENT = 33;
 
@@ -34,7 +42,8 @@ record CheckpointFile(
             long first, long last, long lastTime, int generation, int length, boolean sealed, boolean indexed) {}
 
     byte[] encode(long asset) {
-        byte[] bytes = FileFrame.allocate(FileFrame.CHECKPOINT, asset, FIXED + SEGMENT * segments.size());
+        byte[] bytes =
+                FileFrame.allocate(FileFrame.CHECKPOINT, asset, FIXED + SEGMENT * segments.size() + missing.length);
         ByteBuffer body = new FileFrame(FileFrame.CHECKPOINT, asset, bytes).body();
         body.putLong(number).putLong(position).putLong(last).putLong(lastTime);
         body.putInt(nextConsumer).putInt(segments.size());
@@ -43,6 +52,7 @@ record CheckpointFile(
             body.putInt(segment.generation()).putInt(segment.length());
             body.put((byte) ((segment.sealed() ? 1 : 0) | (segment.indexed() ? 2 : 0)));
         }
+        body.put(missing);
         return FileFrame.seal(bytes);
     }
 
@@ -58,14 +68,16 @@ record CheckpointFile(
         long lastTime = body.getLong();
         int nextConsumer = body.getInt();
         int count = body.getInt();
-        if (count < 0 || (long) count * SEGMENT != body.remaining()) {
+        if (count < 0 || (long) count * SEGMENT > body.remaining()) {
             throw new DamagedFileException(path + " contradicts itself");
         }
         List<SegmentEntry> segments = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             segments.add(segment(body));
         }
-        return new CheckpointFile(number, position, last, lastTime, nextConsumer, segments);
+        byte[] missing = new byte[body.remaining()];
+        body.get(missing);
+        return new CheckpointFile(number, position, last, lastTime, nextConsumer, segments, missing);
     }
 
     private static SegmentEntry segment(ByteBuffer body) {

@@ -163,20 +163,7 @@ final class Compaction {
         SegmentContents contents() {
             ContentsCollector collector = new ContentsCollector(segment.first);
             SegmentScan.of(output, length).forEach(collector, true);
-            SegmentContents found = collector.contents(generation, length);
-            return new SegmentContents(
-                    found.first(),
-                    generation,
-                    length,
-                    segment.last,
-                    segment.lastTime,
-                    found.deletes(),
-                    found.entries(),
-                    found.offsets(),
-                    found.locals(),
-                    found.sizes(),
-                    found.subjects(),
-                    found.starts());
+            return collector.contents(generation, length).endingAt(segment.last, segment.lastTime);
         }
     }
 }

@@ -8,12 +8,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The consumers of a stream as far as they are kept. Owned by the stream's lane. */
@@ -80,9 +81,6 @@ final class Consumers {
     private final ConsumerStates states;
     private final Map<Integer, Entry> byId = new LinkedHashMap<>();
     private final TreeSet<String> deletedNames = new TreeSet<>();
-    /** The consumers whose files should have been there, unless the journal deletes them. */
-    private final Set<Integer> missing = new HashSet<>();
-
     private int nextId = 1;
 
     Consumers(StreamCore core, JournalEntries entries, ConsumerStates states) {
@@ -141,21 +139,40 @@ final class Consumers {
         return List.copyOf(byId.keySet());
     }
 
-    /** Notes which of these consumers were not loaded from their own files. */
+    /** Those of these consumers that were not loaded from their own files are missing, unless the log deletes them. */
     void expect(List<Integer> ids) {
         for (Integer id : ids) {
             Entry entry = byId.get(id);
             if (entry == null || entry.dirty) {
-                missing.add(id);
+                core.missing.add(RepairPart.CONSUMERS, id, id);
             }
         }
     }
 
-    /** Whether any of them is missing; says so once. */
-    boolean takeMissing() {
-        boolean isAny = !missing.isEmpty();
-        missing.clear();
-        return isAny;
+    /** Those with ids in a range, rising. */
+    List<Entry> between(long from, long to) {
+        return byId.values().stream()
+                .filter(entry -> entry.id >= from && entry.id <= to)
+                .sorted(Comparator.comparingInt(entry -> entry.id))
+                .toList();
+    }
+
+    /** Removes consumers by their ids without logging that. */
+    void dropIf(IntPredicate isDropped) {
+        byId.values().stream()
+                .filter(entry -> isDropped.test(entry.id))
+                .toList()
+                .forEach(this::remove);
+    }
+
+    /** Adds a consumer as a file, or another replica, has it. */
+    Entry restore(ConsumerFile file) {
+        DurableState state = states.newState(file.name(), file.meta());
+        state.restore(file.snapshot());
+        Entry entry = new Entry(file.id(), file.name(), file.meta(), state);
+        entry.position = file.position();
+        add(entry);
+        return entry;
     }
 
     long highestPosition() {
@@ -223,9 +240,6 @@ final class Consumers {
         Disk disk = core.context.disk();
         Path copy = core.files.consumerCopy(state);
         boolean wasThere = disk.exists(state);
-        if (wasThere) { // the copy is not forced, and may be older
-            core.context.log().assetDamaged(problem);
-        }
         FileFrame.putAside(disk, state);
         if (disk.exists(copy) && load(copy, true) == null) {
             core.damage.mended("A consumer is read from " + copy + ": " + problem);
@@ -240,14 +254,8 @@ final class Consumers {
     /** Returns why it cannot be read, or null. */
     private @Nullable String load(Path path, boolean isCopy) {
         try {
-            ConsumerFile file = ConsumerFile.read(core.context.disk(), path, core.asset);
-            DurableState state = states.newState(file.name(), file.meta());
-            state.restore(file.snapshot());
-            Entry entry = new Entry(file.id(), file.name(), file.meta(), state);
-            entry.position = file.position();
-            entry.dirty = isCopy;
+            restore(ConsumerFile.read(core.context.disk(), path, core.asset)).dirty = isCopy;
             core.dirty |= isCopy;
-            add(entry);
             return null;
         } catch (IOException | IllegalArgumentException | UnreadableStoreException e) {
             return String.valueOf(e.getMessage());
@@ -258,15 +266,13 @@ final class Consumers {
     void replay(byte type, byte[] bytes, int offset, int length, long position) {
         int id = Bytes.getInt(bytes, offset);
         Entry entry = byId.get(id);
-        if (type == JournalEntries.CONSUMER_DELETE) {
-            missing.remove(id);
-        }
         if (type == JournalEntries.CONSUMER_CREATE) {
             nextId(id + 1);
             if (entry == null) {
+                core.missing.remove(RepairPart.CONSUMERS, id, id);
                 replayCreate(id, bytes, offset, length, position);
             }
-        } else if (entry != null && position > entry.position) {
+        } else if (entry != null && position > entry.position && !core.missing.lacks(RepairPart.CONSUMERS, id)) {
             entry.position = position;
             entry.dirty = true;
             core.dirty = true;
@@ -275,6 +281,10 @@ final class Consumers {
             } catch (IllegalArgumentException e) {
                 core.damage.report(
                         "Consumer " + entry.name + " cannot follow its journal at " + position + ": " + e.getMessage());
+                if (core.context.log().hasReplicas()) {
+                    core.missing.add(RepairPart.CONSUMERS, id, id);
+                    core.context.log().assetDamaged(core.asset, false);
+                }
             }
         }
     }

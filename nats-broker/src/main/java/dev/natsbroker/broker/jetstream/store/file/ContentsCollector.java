@@ -9,12 +9,12 @@ final class ContentsCollector implements SegmentScan.Visitor {
     /**
      * A place that could not be read, with the sequences that may have been there, {@code to} inclusive; {@code torn} if it is erased in part.
      */
-    record Damage(int offset, int bytes, long from, long to, boolean torn) {
+    record Damage(int offset, int bytes, long from, long to, boolean torn, boolean isOneMessage) {
         private static final long UNKNOWN = Long.MAX_VALUE;
 
         /** The same up to the message that follows, or to the last that the segment is known to have had. */
         Damage upTo(long sequence) {
-            return to == UNKNOWN ? new Damage(offset, bytes, from, sequence, torn) : this;
+            return to == UNKNOWN ? new Damage(offset, bytes, from, sequence, torn, false) : this;
         }
     }
 
@@ -40,7 +40,7 @@ final class ContentsCollector implements SegmentScan.Visitor {
     public void message(byte[] bytes, int at, int offset) {
         long sequence = RecordCodec.sequence(bytes, at);
         if (sequence <= last || sequence - first >= Segments.SPAN_MAX) {
-            damage.add(new Damage(offset, RecordCodec.length(bytes, at), 0, -1, false));
+            damage.add(new Damage(offset, RecordCodec.length(bytes, at), 0, -1, false, false));
             return;
         }
         damage.replaceAll(each -> each.upTo(sequence - 1));
@@ -92,7 +92,7 @@ final class ContentsCollector implements SegmentScan.Visitor {
 
     private void damaged(int offset, int bytes, long sequence, boolean torn) {
         boolean fits = sequence > last && sequence - first < Segments.SPAN_MAX;
-        damage.add(new Damage(offset, bytes, fits ? sequence : last + 1, fits ? sequence : Damage.UNKNOWN, torn));
+        damage.add(new Damage(offset, bytes, fits ? sequence : last + 1, fits ? sequence : Damage.UNKNOWN, torn, fits));
     }
 
     /**

@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.disk.Disk;
-import dev.natsbroker.broker.jetstream.journal.CommandLog;
 import dev.natsbroker.broker.jetstream.store.StoreDamage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What could not be read. Texts are for the life in which the damage was found; the lost sequences are kept in a file, so that the next start
- * knows them and does not tell of them again. Bounded, so that a broken disk does not fill the memory. Owned by the stream's lane.
+ * knows them and does not tell of them again. Bounded, so that a broken disk does not fill the memory. A replica loses
+ * nothing until it {@linkplain #giveUp gives up}: what it cannot read is missing. Owned by the stream's lane.
  *
  * <pre>
  *   body of a {@link FileFrame}:
@@ -24,21 +24,29 @@ final class DamageLog {
     private static final int SEQUENCES_MAX = 100_000;
     private static final int REPORTS_MAX = 200;
 
-    private final CommandLog log;
-    private final LostSequences sequences = new LostSequences();
+    private final @Nullable MissingData missing;
+    private final SequenceSet sequences = new SequenceSet();
     private final List<String> reports = new ArrayList<>();
     private final List<String> mended = new ArrayList<>();
     private long bytes;
     private int told;
     private boolean dirty;
 
-    DamageLog(CommandLog log) {
-        this.log = log;
+    /** @param missing null unless the store has replicas */
+    DamageLog(@Nullable MissingData missing) {
+        this.missing = missing;
+    }
+
+    /** The configuration or the ids of messages cannot be read. */
+    void report(RepairPart part, String text) {
+        report(text);
+        if (missing != null) {
+            missing.add(part, 1, part == RepairPart.IDS ? MissingData.ALL : 1);
+        }
     }
 
     /** Something is lost, or may be. */
     void report(String text) {
-        log.assetDamaged(text);
         if (reports.size() < REPORTS_MAX && !reports.contains(text)) {
             reports.add(text);
         } else if (reports.size() == REPORTS_MAX) {
@@ -56,6 +64,9 @@ final class DamageLog {
     /** What was reported since this was asked last. */
     List<String> news() {
         List<String> news = List.copyOf(reports.subList(told, reports.size()));
+        if (missing != null) {
+            reports.clear(); // they will be repaired, and are no part of the stream's state
+        }
         told = reports.size();
         return news;
     }
@@ -69,6 +80,13 @@ final class DamageLog {
 
     /** Messages are lost, {@code to} inclusive; returns how many of them were not known to be. */
     long lost(long from, long to) {
+        return missing == null
+                ? giveUp(from, to)
+                : sequences.contains(from) ? 0 : missing.add(RepairPart.MESSAGES, from, to);
+    }
+
+    /** The same for messages that no replica has either. */
+    long giveUp(long from, long to) {
         long added = sequences.add(from, to);
         dirty |= added > 0;
         return added;
@@ -81,14 +99,16 @@ final class DamageLog {
         }
     }
 
-    LostSequences sequences() {
+    SequenceSet sequences() {
         return sequences;
     }
 
     /** Bytes of a file mean nothing. */
     void bytes(long count) {
-        bytes += count;
-        dirty |= count > 0;
+        if (missing == null) {
+            bytes += count;
+            dirty |= count > 0;
+        }
     }
 
     /** Whether anything was wrong in this life: the next checkpoint puts it right as far as it can. */

@@ -28,6 +28,13 @@ final class Deletions {
         return true;
     }
 
+    void clear(int entry) {
+        if (isSet(entry)) {
+            bits[entry >>> 6] &= ~(1L << entry);
+            count--;
+        }
+    }
+
     /** Sets all bits in between, {@code to} inclusive. */
     void set(int from, int to) {
         for (int i = from; i <= to; i++) {

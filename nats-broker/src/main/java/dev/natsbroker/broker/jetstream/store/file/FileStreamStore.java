@@ -43,6 +43,7 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
     private final StreamReplay replay;
 
     private final StreamDescription description;
+    private final StoreParts parts;
     private boolean used;
 
     private FileStreamStore(
@@ -60,6 +61,7 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
         this.remembered = new Remembered(core, entries);
         this.checkpoints = new CheckpointCapture(core, description, consumers, removal, remembered);
         this.replay = new StreamReplay(core, changes, remembered, consumers, this::describe);
+        this.parts = new StoreParts(description, remembered, consumers, reading, changes, removal, replay, checkpoints);
     }
 
     /**
@@ -80,6 +82,7 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
         description.copy(context.disk());
         FileStreamStore store = new FileStreamStore(context, files, description, ConsumerStates.USUAL);
         store.replay.checkpointPosition = file.position();
+        store.core.checkpointPosition = file.position();
         return store;
     }
 
@@ -94,29 +97,27 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
     public static FileStreamStore open(
             FileStoreContext context, Path directory, ConsumerStates states, boolean journalIsWhole)
             throws IOException {
-        return open(context, directory, states, journalIsWhole, StoreLoading.NO_CHECKPOINT);
-    }
-
-    /** The same for a stream whose log is whole, and whose last checkpoint has left {@code expected}; see {@link Stocktaking#begin}. */
-    public static FileStreamStore open(FileStoreContext context, Path directory, Inventory expected)
-            throws IOException {
-        FileStreamStore store = open(context, directory, ConsumerStates.USUAL, true, expected.checkpoint());
-        store.stocktaking().begin(expected);
-        if (store.core.checkpointNumber > expected.checkpoint()) {
-            store.secure(); // a kill has cut that checkpoint short
+        FileStreamStore store = describedIn(context, directory, states);
+        new StoreLoading(store.core, store.parts).load(journalIsWhole, null);
+        if (!store.isComplete()) { // it was a replica, and has no others any more
+            store.repair().giveUp();
         }
         return store;
     }
 
-    private static FileStreamStore open(
-            FileStoreContext context, Path directory, ConsumerStates states, boolean journalIsWhole, long durable)
+    /** The same for the replica of a stream, whose log is whole; see {@link StoreLoading#loadReplica}. */
+    public static FileStreamStore openReplica(
+            FileStoreContext context, Path directory, @Nullable Inventory expected, @Nullable Inventory target)
+            throws IOException {
+        FileStreamStore store = describedIn(context, directory, ConsumerStates.USUAL);
+        new StoreLoading(store.core, store.parts).loadReplica(expected, target);
+        return store;
+    }
+
+    private static FileStreamStore describedIn(FileStoreContext context, Path directory, ConsumerStates states)
             throws IOException {
         StreamFiles files = new StreamFiles(directory);
-        FileStreamStore store =
-                new FileStreamStore(context, files, StreamDescription.read(context.disk(), files), states);
-        new StoreLoading(store.core, store.description, store.remembered, store.consumers, store.replay)
-                .load(journalIsWhole, durable);
-        return store;
+        return new FileStreamStore(context, files, StreamDescription.read(context.disk(), files), states);
     }
 
     // --- state and messages
@@ -362,7 +363,17 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
 
     /** Finds out whether files have gone missing. */
     public Stocktaking stocktaking() {
-        return new Stocktaking(core, consumers, remembered);
+        return new Stocktaking(core, parts);
+    }
+
+    /** Exchanges what is missing with other replicas. */
+    public StoreRepair repair() {
+        return new StoreRepair(core, parts);
+    }
+
+    @Override
+    public boolean isComplete() {
+        return core.missing.isEmpty();
     }
 
     /** Shares {@code cache} with the other streams of the lane, on which this is called. */

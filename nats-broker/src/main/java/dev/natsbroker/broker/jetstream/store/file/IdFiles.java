@@ -79,6 +79,11 @@ final class IdFiles {
         return complete;
     }
 
+    /** Some are lost. */
+    void readAgain() {
+        complete = false;
+    }
+
     /**
      * Reads what checkpoint {@code number} and those before it have written.
      *
@@ -138,7 +143,9 @@ final class IdFiles {
             }
         } catch (DamagedFileException | NoSuchFileException e) {
             complete = false;
-            damage.report("Message ids are lost (" + e.getMessage() + "): those of stored messages are read again");
+            damage.report(
+                    RepairPart.IDS,
+                    "Message ids are lost (" + e.getMessage() + "): those of stored messages are read again");
         }
     }
 

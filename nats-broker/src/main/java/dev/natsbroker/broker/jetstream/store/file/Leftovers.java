@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Removes the files of a stream that do not count any more when it is opened. Used by one thread, once. */
 final class Leftovers {
@@ -54,6 +55,34 @@ final class Leftovers {
                 disk.delete(path);
             } else if (StreamFiles.segmentName(path) != null) {
                 removeIfOurs(path);
+            }
+        }
+    }
+
+    /**
+     * Without a checkpoint file: takes back what the segments hold beyond a known end. A leader writes there what may never be committed.
+     *
+     * @param end null if it is unknown; no segment is used then
+     */
+    void cutAfter(Inventory.@Nullable Extent end) throws IOException {
+        for (Path path : found.messages()) {
+            StreamFiles.SegmentName name = StreamFiles.segmentName(path);
+            if (name != null && end == null) {
+                FileFrame.putAside(disk, path);
+            } else if (name != null && end != null) {
+                cut(path, name, end);
+            }
+        }
+        disk.syncDirectory(core.files.messages());
+    }
+
+    private void cut(Path path, StreamFiles.SegmentName name, Inventory.Extent end) throws IOException {
+        if (name.first() > end.segment() || name.first() == end.segment() && name.generation() > end.generation()) {
+            disk.delete(path);
+        } else if (name.first() == end.segment() && name.generation() == end.generation()) {
+            try (DiskFile file = disk.open(path)) {
+                file.truncate(Math.min(file.size(), end.length()));
+                file.force();
             }
         }
     }

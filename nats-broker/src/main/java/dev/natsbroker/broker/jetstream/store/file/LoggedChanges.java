@@ -31,10 +31,12 @@ final class LoggedChanges {
     void beginGroup() {
         core.writer.ensureAlive();
         core.position = entries.groupBegin();
+        core.isInGroup = true;
     }
 
     /** A store that has failed does not end its group, so that nothing of it is there after the next start. */
     void endGroup() {
+        core.isInGroup = false;
         if (!core.writer.hasFailed()) {
             core.position = entries.groupEnd();
         }

@@ -120,6 +120,7 @@ final class MessageChanges {
                     core.dirty = true;
                 } else {
                     core.damage.notLost(Bytes.getLong(bytes, offset), Bytes.getLong(bytes, offset));
+                    core.erasedAt = bytes[offset + 8] != 0 ? Long.MAX_VALUE : core.erasedAt;
                 }
             }
             case JournalEntries.PURGE ->
@@ -132,9 +133,11 @@ final class MessageChanges {
     }
 
     /** Removes what is live of a range, {@code to} inclusive. */
-    void removeAll(long from, long to) {
-        for (long sequence = core.nextLive(from); sequence != 0 && sequence <= to; sequence = core.nextLive(from)) {
-            removal.remove(Objects.requireNonNull(core.segments.live(sequence)), sequence, false);
+    void removeAll(long from, long to, boolean erase) {
+        for (long sequence = core.nextLive(from);
+                sequence != 0 && sequence <= to;
+                sequence = core.nextLive(sequence + 1)) {
+            removal.remove(Objects.requireNonNull(core.segments.live(sequence)), sequence, erase);
             core.dirty = true;
         }
     }

@@ -1,8 +1,12 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Shows the messages of a stream. Owned by the stream's lane. */
 final class MessageReading {
@@ -31,8 +35,31 @@ final class MessageReading {
         return core.messages == 0 ? 0 : firstTime;
     }
 
-    /** Shows a message; false if there is none, or none that can be read. */
+    /**
+     * Shows a message; false if there is none, or none that can be read.
+     *
+     * @throws JetStreamException 10008 if other replicas may have it: nobody must take it for deleted
+     */
     boolean read(long sequence, StoredMessage into) {
+        if (tryRead(sequence, into)) {
+            return true;
+        }
+        if (core.missing.lacks(RepairPart.MESSAGES, sequence)) {
+            throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
+        }
+        return false;
+    }
+
+    /** The record of a message, or null if it cannot be read. */
+    byte @Nullable [] copyOfRecord(long sequence) {
+        if (!tryRead(sequence, probe)) {
+            return null;
+        }
+        int at = core.reader.at;
+        return Arrays.copyOfRange(core.reader.buffer, at, at + RecordCodec.length(core.reader.buffer, at));
+    }
+
+    private boolean tryRead(long sequence, StoredMessage into) {
         Segment segment = core.segments.live(sequence);
         SegmentIndex index = segment == null ? null : core.indexOf(segment);
         if (segment == null || index == null) {
@@ -56,9 +83,7 @@ final class MessageReading {
         }
         String finding =
                 "Message " + sequence + " at " + offset + " of " + core.segments.path(segment) + " is " + reason;
-        core.context.log().assetDamaged(finding);
         removal.lose(segment, sequence, finding);
-        core.dirty = true;
         return false;
     }
 

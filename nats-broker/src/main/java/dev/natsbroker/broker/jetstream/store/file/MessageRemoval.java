@@ -43,12 +43,22 @@ final class MessageRemoval {
         leave(segment, index, entry);
     }
 
-    /** A message turned out to be unreadable: it is not there any more, but nothing is written of that. */
+    /** A message turned out to be unreadable: it is not there any more, but nothing is written of that. A replica keeps its place for it. */
     void lose(Segment segment, long sequence, String reason) {
         segment.damaged = true;
+        core.dirty = true;
         core.damage.lost(sequence, sequence);
         core.damage.bytes(core.indexForChange(segment).sizes[(int) (sequence - segment.first)]);
         core.damage.report(reason);
+        if (core.context.log().hasReplicas()) {
+            core.context.log().assetDamaged(core.asset, core.isInGroup);
+        } else {
+            forget(segment, sequence);
+        }
+    }
+
+    /** Takes a live message out without noting it as deleted. */
+    void forget(Segment segment, long sequence) {
         leave(segment, core.indexForChange(segment), (int) (sequence - segment.first));
     }
 
@@ -94,6 +104,7 @@ final class MessageRemoval {
     }
 
     private void erase(Segment segment, long sequence, int offset) {
+        core.erasedAt = Long.MAX_VALUE;
         if (segment == core.segments.newest() && offset >= segment.written) {
             core.codec.erase(core.tail.buffer, offset - core.tail.offset);
         } else {
@@ -103,6 +114,7 @@ final class MessageRemoval {
 
     /** A message was deleted before the checkpoint that the store stands at; whether it was overwritten after that is unknown. */
     void eraseAgain(long sequence) {
+        core.erasedAt = Long.MAX_VALUE;
         int number = core.segments.numberOf(sequence);
         Segment segment = number == core.segments.size() ? null : core.segments.get(number);
         if (segment != null && sequence >= segment.first && !segment.isLive(sequence)) {

@@ -38,21 +38,23 @@ final class Remembered {
                 note = Arrays.copyOfRange(frame.bytes(), FileFrame.BODY, frame.end());
             } catch (DamagedFileException | NoSuchFileException e) {
                 FileFrame.putAside(disk, path);
-                core.damage.report("Ages of messages may be wrong if the clock was set: " + e.getMessage());
+                core.damage.report(
+                        RepairPart.DESCRIPTION,
+                        "Ages of messages may be wrong if the clock was set: " + e.getMessage());
             }
         }
     }
 
     /** Takes what an entry of the journal says of ids and notes; returns whether that was all that it says. */
     boolean replay(byte type, byte[] bytes, int offset, int length) {
-        switch (type) {
-            case JournalEntries.APPEND -> ids.replay(bytes, offset);
-            case JournalEntries.MESSAGE_ID -> {
-                long sequence = Bytes.getLong(bytes, offset);
-                ids.replay(bytes, offset + 16, length - 16, sequence, Bytes.getLong(bytes, offset + 8));
-            }
-            case JournalEntries.NOTE -> take(Arrays.copyOfRange(bytes, offset, offset + length));
-            default -> {}
+        boolean takesIds = !core.missing.lacks(RepairPart.IDS); // else older ones have to come first
+        if (type == JournalEntries.APPEND && takesIds) {
+            ids.replay(bytes, offset);
+        } else if (type == JournalEntries.MESSAGE_ID && takesIds) {
+            long sequence = Bytes.getLong(bytes, offset);
+            ids.replay(bytes, offset + 16, length - 16, sequence, Bytes.getLong(bytes, offset + 8));
+        } else if (type == JournalEntries.NOTE) {
+            take(Arrays.copyOfRange(bytes, offset, offset + length));
         }
         return type == JournalEntries.MESSAGE_ID || type == JournalEntries.NOTE;
     }
@@ -69,7 +71,8 @@ final class Remembered {
         take(bytes.clone());
     }
 
-    private void take(byte[] bytes) {
+    /** Replaces the note without logging that. */
+    void take(byte[] bytes) {
         note = bytes;
         noteDirty = true;
         core.dirty = true;

@@ -97,6 +97,13 @@ final class Segment {
         }
     }
 
+    /** Notes that a missing message is back. */
+    void restore(int entry, int size) {
+        deleted.clear(entry);
+        messages++;
+        bytes += size;
+    }
+
     /** Notes that a message has left. */
     void remove(int entry, int size) {
         deleted.set(entry);

@@ -40,6 +40,12 @@ record SegmentContents(
         return first == segment.first && generation == segment.generation && length == segment.length;
     }
 
+    /** The same for a segment that accounts for more sequences than its records tell. */
+    SegmentContents endingAt(long sequence, long time) {
+        return new SegmentContents(
+                first, generation, length, sequence, time, deletes, entries, offsets, locals, sizes, subjects, starts);
+    }
+
     /** The contents of a segment whose index is loaded. */
     static SegmentContents of(Segment segment, SegmentIndex index, SubjectTable table, SequenceRanges deletes) {
         int[] starts = new int[index.subjects + 1];

@@ -47,6 +47,7 @@ final class SegmentLosses {
                 torn.add(damage.offset());
             } else {
                 segment.damaged = true;
+                doubtDeletionsUnless(damage.isOneMessage());
                 tell(
                         segment,
                         damage.from(),
@@ -66,9 +67,17 @@ final class SegmentLosses {
     void all(Segment segment, SegmentEntry entry, @Nullable SegmentContents contents, @Nullable String reason) {
         before = contents;
         damages = List.of();
+        doubtDeletionsUnless(false);
         int bytes = entry.length() == Integer.MAX_VALUE ? 0 : entry.length();
         tell(segment, entry.first(), entry.last(), bytes, "Segment lost: " + reason);
         before = null;
+    }
+
+    /** What cannot be read may have been a list of deletions, which only an index file repeats. */
+    private void doubtDeletionsUnless(boolean wasMessage) {
+        if (!wasMessage && before == null && core.context.log().hasReplicas()) {
+            core.missing.add(RepairPart.DELETIONS, 1, core.last);
+        }
     }
 
     private void tell(Segment segment, long from, long to, int bytes, String what) {
@@ -85,7 +94,10 @@ final class SegmentLosses {
         if (lost > 0 || known == 0) {
             core.damage.bytes(bytes);
             core.damage.report(what
-                    + (lost == 0 ? "; no message is lost" : "; messages lost: " + lost + ", " + from + " to " + to));
+                    + (lost == 0
+                            ? "; no message is lost"
+                            : (core.missing.isEmpty() ? "; messages lost: " : "; messages missing: ") + lost + ", "
+                                    + from + " to " + to));
         }
     }
 

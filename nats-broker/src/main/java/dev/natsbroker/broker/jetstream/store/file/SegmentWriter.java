@@ -222,6 +222,15 @@ final class SegmentWriter {
         core.segments.add(segment);
     }
 
+    /** Makes sure that the newest segment begins after {@code sequence}, so that the files before it stay as they are. */
+    void sealUpTo(long sequence) {
+        Segment newest = core.segments.newest();
+        if (newest == null || newest.first <= sequence) {
+            roll(core.last + 1);
+            noteLast();
+        }
+    }
+
     /** Forgets what was gathered, deletions as well: on a full disk no space is spent on messages that are all gone. */
     void dropTail() {
         Segment newest = core.segments.newest();

@@ -60,6 +60,25 @@ final class Segments {
         list.add(0, segment);
     }
 
+    /** Adds a segment between others. */
+    void insert(Segment segment) {
+        list.add(numberOf(segment.first), segment);
+        latest = 0;
+    }
+
+    /** Has a segment stand for another generation of its file, which lacks what was deleted at checkpoint {@code compactedAt}. */
+    void replaceFile(Segment segment, SegmentContents contents, long compactedAt) {
+        release(segment);
+        segment.generation = contents.generation();
+        segment.compactedAt = compactedAt;
+        segment.last = contents.last();
+        segment.lastTime = contents.lastTime();
+        segment.length = contents.length();
+        segment.written = contents.length();
+        segment.subjects = null;
+        segment.countStored(contents);
+    }
+
     /** Takes segments out of the list and releases what they hold. */
     void removeAll(List<Segment> dead) {
         list.removeAll(dead);

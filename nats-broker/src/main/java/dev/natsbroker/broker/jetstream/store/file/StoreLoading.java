@@ -5,41 +5,71 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** Fills the parts of a store from its files when it is opened. Used by one thread, once. */
-record StoreLoading(
-        StreamCore core,
-        StreamDescription description,
-        Remembered remembered,
-        Consumers consumers,
-        StreamReplay replay) {
-    /** No checkpoint has this number. */
-    static final long NO_CHECKPOINT = -1;
-
-    /** @param durable the number of a checkpoint that is known to have been written to its end */
-    void load(boolean journalIsWhole, long durable) throws IOException {
+record StoreLoading(StreamCore core, StoreParts parts) {
+    /**
+     * Loads a store.
+     *
+     * @param expected what a checkpoint has left that is known to have been written to its end, or null
+     * @return whether the checkpoint file could be read
+     */
+    boolean load(boolean journalIsWhole, @Nullable Inventory expected) throws IOException {
         Disk disk = core.context.disk();
         FoundFiles found = FoundFiles.list(disk, core.files);
         loadDamage(found);
         SegmentRest rest = new SegmentRest(core, !journalIsWhole);
         StoreRecovery recovery = new StoreRecovery(core, rest);
         CheckpointFile checkpoint = recovery.readCheckpoint();
-        if (!isDurable(checkpoint, durable)) {
+        if (!isDurable(checkpoint, expected)) {
             // What the checkpoint does not name is removed, so a loss of power must not bring back the one before it.
             disk.syncDirectory(core.files.directory());
         }
-        recovery.load(checkpoint, found);
-        replay.rest(rest);
-        remembered.load(found, checkpoint != null);
         if (checkpoint != null) {
-            replay.checkpointPosition = checkpoint.position();
-            core.position = checkpoint.position();
-            consumers.nextId(checkpoint.nextConsumer());
+            core.missing.load(checkpoint.missing());
+        } else if (core.context.log().hasReplicas()) {
+            new Leftovers(core, rest, found).cutAfter(expected == null ? null : expected.extent());
         }
-        consumers.load(found);
-        core.dirty |= checkpoint == null || description.isDirty() || !core.damage.isEmpty();
+        recovery.load(checkpoint, found);
+        parts.replay().rest(rest);
+        parts.remembered().load(found, checkpoint != null);
+        if (checkpoint != null) {
+            parts.replay().checkpointPosition = checkpoint.position();
+            core.checkpointPosition = checkpoint.position();
+            core.position = checkpoint.position();
+            parts.consumers().nextId(checkpoint.nextConsumer());
+        }
+        parts.consumers().load(found);
+        core.dirty |= checkpoint == null || parts.description().isDirty() || !core.damage.isEmpty();
+        return checkpoint != null;
+    }
+
+    /**
+     * Loads the replica of a stream, and notes what it lacks.
+     *
+     * @param expected what this replica's last checkpoint has left; null if that is unknown, and then there is a target
+     * @param target the checkpoint of another replica from which the log goes on, or null
+     */
+    void loadReplica(@Nullable Inventory expected, @Nullable Inventory target) throws IOException {
+        boolean hasCheckpoint = load(true, expected);
+        boolean isCutShort = expected == null || core.checkpointNumber > expected.checkpoint();
+        Stocktaking stocktaking = new Stocktaking(core, parts);
+        if (expected != null) {
+            stocktaking.begin(expected, hasCheckpoint);
+        }
+        if (core.missing.lacks(RepairPart.IDS, 1) || expected == null) {
+            parts.remembered().ids.table.forgetAll();
+            core.missing.add(RepairPart.IDS, 1, MissingData.ALL);
+        }
+        if (target != null) {
+            stocktaking.skipTo(target);
+        }
+        core.dirty |= !core.missing.isEmpty();
+        if (isCutShort) {
+            core.files.sync(core.context.disk());
+        }
     }
 
     private void loadDamage(FoundFiles found) throws IOException {
-        String trouble = description.trouble();
+        String trouble = parts.description().trouble();
         if (trouble != null) {
             core.damage.mended(trouble);
         }
@@ -49,9 +79,10 @@ record StoreLoading(
     }
 
     /** A later checkpoint that was cut short may have replaced only the description, which the replay then takes for stored. */
-    private boolean isDurable(@Nullable CheckpointFile checkpoint, long durable) {
+    private boolean isDurable(@Nullable CheckpointFile checkpoint, @Nullable Inventory expected) {
         return checkpoint != null
-                && checkpoint.number() == durable
-                && description.get().position() <= checkpoint.position();
+                && expected != null
+                && checkpoint.number() == expected.checkpoint()
+                && parts.description().get().position() <= checkpoint.position();
     }
 }

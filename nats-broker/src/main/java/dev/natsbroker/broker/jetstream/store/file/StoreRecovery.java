@@ -70,7 +70,6 @@ final class StoreRecovery {
         try {
             return CheckpointFile.read(disk, core.files.checkpoint(), core.asset);
         } catch (DamagedFileException | NoSuchFileException e) {
-            core.context.log().assetDamaged("The checkpoint file cannot be used: " + e.getMessage());
             core.damage.mended("The checkpoint file cannot be used (" + e.getMessage()
                     + "): all segments are read, and the whole journal is replayed");
             return null;
@@ -147,8 +146,11 @@ final class StoreRecovery {
         losses.all(segment, entry, index, reason);
     }
 
+    /** A replica asks the others: the copy cannot tell a message that was missing from one that was deleted. */
     private SequenceRanges copyOfDeletions() throws IOException {
-        return DeletionsCopy.read(disk, core.files.deletions());
+        return core.context.log().hasReplicas()
+                ? new SequenceRanges()
+                : DeletionsCopy.read(disk, core.files.deletions());
     }
 
     private SegmentContents contentsOf(Segment segment, DiskFile file, SegmentEntry entry, boolean newest)

@@ -21,6 +21,7 @@ final class StreamCore {
     final SegmentReader reader;
     final SegmentWriter writer;
     final DamageLog damage;
+    final MissingData missing = new MissingData();
 
     long messages;
     long bytes;
@@ -31,6 +32,15 @@ final class StreamCore {
     long position;
     /** The number of the last checkpoint that was begun. */
     long checkpointNumber;
+    /** The position of the journal that it holds. */
+    long checkpointPosition;
+
+    /** No message was erased after this position; the highest one while no checkpoint has followed the last erasure. */
+    long erasedAt;
+
+    /** Whether changes have begun that belong together. */
+    boolean isInGroup;
+
     /** Whether anything has changed since the last checkpoint. */
     boolean dirty;
     /** Whether the stream is gone, and its files with it. Read by the sync thread as well. */
@@ -40,7 +50,7 @@ final class StreamCore {
         this.context = context;
         this.files = files;
         this.asset = asset;
-        this.damage = new DamageLog(context.log());
+        this.damage = new DamageLog(context.log().hasReplicas() ? missing : null);
         this.segments = new Segments(
                 context.disk(), files, asset, table, context.options().indexBytesMax());
         this.tail = new Tail(context.options().tailBytes());
@@ -71,6 +81,10 @@ final class StreamCore {
         } catch (IOException e) {
             segment.damaged = true;
             damage.report("Cannot read " + segments.path(segment) + ": " + e);
+            if (context.log().hasReplicas()) { // opening the store again finds out which messages are missing
+                writer.fail(e);
+                writer.ensureAlive();
+            }
             return null;
         }
     }

@@ -69,9 +69,14 @@ final class StreamDescription {
         if (position <= file.position()) {
             return false;
         }
+        replace(meta, position);
+        return true;
+    }
+
+    /** The same whatever is here. */
+    void replace(byte[] meta, long position) {
         file = new StreamFile(file.asset(), position, file.name(), meta);
         dirty = true;
-        return true;
     }
 
     /** Writes the copy for a new stream. Nobody waits for it: the original is durable, and the next start makes what is missing. */

@@ -75,12 +75,39 @@ public final class StreamDirectories {
         disk.syncDirectory(Objects.requireNonNull(directory.getParent()));
     }
 
+    /**
+     * Makes the directory of a replica readable whose description is lost, or makes an empty one if it has gone. All else in it stays.
+     *
+     * @param meta the configuration, as far as it is known from elsewhere
+     */
+    public static void describe(FileStoreContext context, Path directory, long asset, String name, byte[] meta)
+            throws IOException {
+        Disk disk = context.disk();
+        StreamFile description = new StreamFile(asset, 0, name, meta);
+        if (disk.exists(directory) && !isHalfMade(disk, directory)) {
+            FileFrame.replace(disk, new StreamFiles(directory).meta(), description.encode());
+            disk.syncDirectory(directory);
+        } else {
+            make(context, directory, description);
+        }
+    }
+
+    /** Whether a directory says which stream it holds, or says that in a version that this code does not know. */
+    public static boolean isDescribed(Disk disk, Path directory) throws IOException {
+        try {
+            StreamDescription.read(disk, new StreamFiles(directory));
+            return true;
+        } catch (UnreadableStoreException e) {
+            return e.isOfAnotherVersion();
+        }
+    }
+
     /** The device is waited for once, not three times. */
     private static void fill(FileStoreContext context, StreamFiles files, StreamFile description) throws IOException {
         Disk disk = context.disk();
         disk.createDirectories(files.messages());
         disk.createDirectories(files.consumers());
-        CheckpointFile empty = new CheckpointFile(0, description.position(), 0, 0, 1, List.of());
+        CheckpointFile empty = new CheckpointFile(0, description.position(), 0, 0, 1, List.of(), new byte[0]);
         try (DiskFile checkpoint = disk.open(files.checkpoint());
                 DiskFile meta = disk.open(files.meta())) {
             checkpoint.write(ByteBuffer.wrap(empty.encode(description.asset())), 0);

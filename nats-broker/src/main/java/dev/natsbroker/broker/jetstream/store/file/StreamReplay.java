@@ -28,6 +28,8 @@ final class StreamReplay {
     private final GroupReplay groups = new GroupReplay(this::apply);
     private final LooseEntries loose = new LooseEntries(groups);
     private SegmentRest rest;
+
+    final HeldEntries held;
     /** Entries in a damaged piece that may be changes of this stream, and are not proven intact. */
     private int doubtful;
     /** How many messages may be missing at the end: one that follows the last proves that there was none. */
@@ -50,6 +52,7 @@ final class StreamReplay {
         this.consumers = consumers;
         this.description = description;
         this.rest = new SegmentRest(core, false);
+        this.held = new HeldEntries(core);
     }
 
     /** Where to look for messages that the journal lacks. */
@@ -64,6 +67,9 @@ final class StreamReplay {
 
     private void apply(byte type, byte[] bytes, int offset, int length, long position) {
         boolean isNew = position > checkpointPosition;
+        if (!core.missing.isEmpty()) {
+            held.observe(type, bytes, offset, length, position);
+        }
         if (isNew && type == JournalEntries.APPEND) {
             fill(RecordCodec.sequence(bytes, offset) - 1, position);
             missingAtEnd = 0;
@@ -249,7 +255,7 @@ final class StreamReplay {
 
         @Override
         public void deletes(SequenceRanges ranges, long number) {
-            ranges.forEach(changes::removeAll);
+            ranges.forEach((from, to) -> changes.removeAll(from, to, false));
         }
 
         @Override

@@ -80,7 +80,7 @@ class KilledCheckpointTest {
     }
 
     private static FileStreamStore open(FileStoreRig rig, Inventory inventory) throws IOException {
-        FileStreamStore store = FileStreamStore.open(rig.context(), FileStoreRig.DIRECTORY, inventory);
+        FileStreamStore store = FileStreamStore.openReplica(rig.context(), FileStoreRig.DIRECTORY, inventory, null);
         rig.log.replay(store);
         return store;
     }

@@ -6,6 +6,9 @@ import dev.natsbroker.broker.replication.ForgottenException;
 import dev.natsbroker.broker.replication.GroupStatus;
 import dev.natsbroker.broker.replication.LogMark;
 import dev.natsbroker.broker.replication.ReplicatedLog;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -14,8 +17,18 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Gets a sound checkpoint from one of the other replicas, for one that is damaged or too far behind. Owned by the replica's lane. */
-final class Repair {
+/**
+ * Has a replica that is too far behind, or has lost its manifest, go on from the checkpoint of another one. Only the manifest is fetched: the state
+ * follows the log at once, and fetches what it lacks meanwhile. Owned by the replica's lane.
+ */
+final class CheckpointFetch {
+    /** The manifest of thousands of streams has megabytes, and the line may be slow. */
+    private static final Duration MANIFEST_TIMEOUT = Duration.ofSeconds(20);
+
+    /** The files of the replica as they are to be; written in the background, when the state is unloaded. */
+    interface Replacement {
+        Manifest install() throws IOException;
+    }
 
     private final ReplicaContext context;
     private final Executor lane;
@@ -25,7 +38,7 @@ final class Repair {
     private final Set<String> founders = new TreeSet<>();
     private boolean isCancelled;
 
-    Repair(ReplicaContext context, Executor lane, String group, ReplicaFiles files, ReplicaState state) {
+    CheckpointFetch(ReplicaContext context, Executor lane, String group, ReplicaFiles files, ReplicaState state) {
         this.context = context;
         this.lane = lane;
         this.group = group;
@@ -34,7 +47,7 @@ final class Repair {
     }
 
     /** The least index of a checkpoint that {@code log} continues: an older one is no use to its replica. */
-    static CompletableFuture<Long> startOf(ReplicatedLog log) {
+    private static CompletableFuture<Long> startOf(ReplicatedLog log) {
         return log.read(LogMark.START, 1)
                 .handle((piece, failure) ->
                         failure != null && Attempts.causeOf(failure) instanceof ForgottenException forgotten
@@ -53,12 +66,26 @@ final class Repair {
     }
 
     /**
-     * Asks the other servers of the group in turn for a checkpoint at or after {@code index}.
+     * Asks the other servers of the group in turn for a checkpoint at or after {@code index}; fails if none can be had now.
      *
-     * @return the checkpoint that lies in the incoming folder, or nothing if all others are damaged; fails if none can be had now
+     * @param trustsOwn whether this replica's manifest says what its files hold
      */
-    CompletableFuture<Optional<Manifest>> fetch(GroupStatus known, long index) {
-        return fetch(others(known), index);
+    CompletableFuture<Replacement> fetch(ReplicatedLog log, long index, boolean trustsOwn) {
+        return startOf(log)
+                .thenComposeAsync(
+                        start -> {
+                            long least = Math.max(start, index);
+                            CompletableFuture<Replacement> found =
+                                    CompletableFuture.failedFuture(new IOException("none is online"));
+                            for (String server : others(log.status())) {
+                                found = found.exceptionallyCompose(
+                                        failure -> context.roster().copiesFilesOnly(server)
+                                                ? copyFiles(server, least)
+                                                : fetchManifest(server, least, trustsOwn));
+                            }
+                            return found;
+                        },
+                        lane);
     }
 
     /** The leader first: it is sure to have the log that follows its checkpoint. */
@@ -68,36 +95,43 @@ final class Repair {
         Optional.ofNullable(known.leader()).ifPresent(servers::add);
         servers.addAll(known.voters().isEmpty() ? founders : new TreeSet<>(known.voters()));
         servers.remove(context.self());
-        return List.copyOf(servers);
+        return servers.stream()
+                .filter(context.roster()::isOnline)
+                .sorted(Comparator.comparing(context.roster()::copiesFilesOnly))
+                .toList();
     }
 
-    private CompletableFuture<Optional<Manifest>> fetch(List<String> servers, long index) {
-        if (servers.isEmpty()) {
-            return CompletableFuture.completedFuture(Optional.empty());
-        }
-        List<String> rest = servers.subList(1, servers.size());
-        CompletableFuture<Optional<Manifest>> first = fetchFrom(servers.get(0), index);
-        return first.exceptionally(failure -> Optional.empty())
-                .thenCompose(found -> found.isPresent()
-                        ? first
-                        : fetch(rest, index)
-                                .thenCompose(
-                                        other -> other.isPresent() ? CompletableFuture.completedFuture(other) : first));
+    private CompletableFuture<Replacement> fetchManifest(String server, long index, boolean trustsOwn) {
+        return context.calls()
+                .ask(server, CopyCalls.MANIFEST.about(group), index, lane, MANIFEST_TIMEOUT)
+                .thenApply(other -> () -> {
+                    Manifest own = trustsOwn ? files.manifest() : null;
+                    if (own != null && own.mark().index() >= other.mark().index()) {
+                        return own;
+                    }
+                    Manifest rebased = state.rebase(own, other);
+                    files.write(rebased);
+                    return rebased;
+                });
     }
 
-    private CompletableFuture<Optional<Manifest>> fetchFrom(String server, long index) {
+    private CompletableFuture<Replacement> copyFiles(String server, long index) {
         return ask(server, CopyCalls.OFFER, index).thenCompose(offer -> {
             Manifest manifest = offer.manifest();
             if (manifest == null) {
-                return CompletableFuture.completedFuture(Optional.empty());
+                return CompletableFuture.failedFuture(new IOException("server '" + server + "' is damaged"));
             }
             context.log()
                     .info("JetStream: group " + group + " copies "
-                            + offer.files().size() + " files from server '" + server + "'");
+                            + offer.files().size() + " files from server '" + server
+                            + "', which runs an older version");
             return new CopyFetch(context, lane, files, offer, piece -> ask(server, CopyCalls.PIECE, piece))
                     .run()
                     .thenCompose(copied -> verify(server, manifest))
-                    .thenApply(verified -> Optional.of(manifest));
+                    .thenApply(verified -> () -> {
+                        files.install(manifest);
+                        return manifest;
+                    });
         });
     }
 

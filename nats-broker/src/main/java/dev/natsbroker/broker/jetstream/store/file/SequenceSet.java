@@ -1,13 +1,16 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.jetstream.store.RangeVisitor;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /** A set of sequences, kept as ranges that neither touch nor overlap. Owned by one thread. */
-final class LostSequences {
+final class SequenceSet {
     private final TreeMap<Long, Long> ranges = new TreeMap<>();
     private long count;
 
@@ -59,6 +62,50 @@ final class LostSequences {
             ranges.put(from, to);
             count += to - from + 1;
         }
+    }
+
+    boolean contains(long sequence) {
+        return sequence == next(sequence);
+    }
+
+    /** The lowest one at or after {@code from}, or 0. */
+    long next(long from) {
+        Map.Entry<Long, Long> around = ranges.floorEntry(from);
+        if (around != null && around.getValue() >= from) {
+            return from;
+        }
+        return Objects.requireNonNullElse(ranges.higherKey(from), 0L);
+    }
+
+    /** The end of the range that holds {@code sequence}. */
+    long endOf(long sequence) {
+        return ranges.floorEntry(sequence).getValue();
+    }
+
+    /** Writes the length in bytes as u32, and the ranges as in a record of deletes. */
+    byte[] encode() {
+        SequenceRanges list = new SequenceRanges();
+        ranges.forEach(list::add);
+        byte[] bytes = new byte[Integer.BYTES + list.encodedMax()];
+        int end = list.encode(bytes, Integer.BYTES);
+        Bytes.putInt(bytes, 0, end - Integer.BYTES);
+        return Arrays.copyOf(bytes, end);
+    }
+
+    /** Reads what {@link #encode} has written, from a little-endian buffer. */
+    static SequenceSet decode(ByteBuffer source) {
+        byte[] bytes = Bytes.takeSized(source);
+        SequenceRanges list = new SequenceRanges();
+        if (!list.addEncoded(bytes, 0, bytes.length)) {
+            throw new IllegalArgumentException("A list of sequences contradicts itself");
+        }
+        SequenceSet set = new SequenceSet();
+        list.forEach(set::add);
+        return set;
+    }
+
+    void forEach(RangeVisitor visitor) {
+        ranges.forEach(visitor::range);
     }
 
     /** Shows the ranges within {@code from} and {@code to}, rising. */

@@ -1,0 +1,34 @@
+package dev.natsbroker.broker.jetstream.group;
+
+import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** What a group needs of the server that it lives on. Called on the group's lane, except where noted. */
+public interface GroupHost {
+    /** This server leads the group. */
+    void leading(GroupLead lead);
+
+    /** It leads no more, and the streams have stopped. */
+    void deposed();
+
+    /** A stream has stopped because it is damaged, or can run again because it is repaired. */
+    void review(StreamCopy copy);
+
+    /** Subscriptions were withdrawn: completes, on any thread, when what other servers have sent to them has arrived. */
+    CompletableFuture<Void> drain();
+
+    /** The names of the group's servers, this one included. */
+    Set<String> servers();
+
+    /** Whether an operator has removed a server from the cluster. */
+    boolean isRemoved(String server);
+
+    /**
+     * The stream that the catalog has under the number of a store. Called in the background.
+     *
+     * @throws dev.natsbroker.broker.jetstream.model.JetStreamException 10008 if this server's catalog is too old to tell
+     */
+    StreamDefinition definitionOf(long number);
+}

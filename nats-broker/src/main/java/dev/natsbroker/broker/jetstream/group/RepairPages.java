@@ -1,0 +1,114 @@
+package dev.natsbroker.broker.jetstream.group;
+
+import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
+import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
+import dev.natsbroker.broker.jetstream.store.file.RepairPage;
+import dev.natsbroker.broker.jetstream.store.file.RepairPart;
+import dev.natsbroker.broker.jetstream.store.file.RepairRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** Fetches pages of what a store lacks from other replicas of its group, and answers them. Owned by the group's lane. */
+final class RepairPages {
+    /**
+     * Asks for a page of a store.
+     *
+     * @param position the other replica has to have applied the log up to here
+     */
+    record Question(long store, long position, RepairRequest request) {}
+
+    /** Pages that follow each other, and how many bytes they took on the line. */
+    record Batch(List<RepairPage> pages, long bytes) {
+        RepairPage last() {
+            return pages.get(pages.size() - 1);
+        }
+    }
+
+    static final Call<Question, byte[]> CALL = new Call<>("repair-page", Question.class, byte[].class);
+
+    /** A batch becomes a segment file, and is held in memory until then. */
+    private static final int BATCH_BYTES = 8 << 20;
+
+    private static final Duration BATCH_TIME = Duration.ofSeconds(2);
+
+    /** A follower is always a moment behind its leader. */
+    private static final Duration LAG_MAX = Duration.ofSeconds(1);
+
+    private final ReplicaContext context;
+    private final Executor lane;
+    private final Call<Question, byte[]> call;
+    private final Map<String, PageSize> sizes = new HashMap<>();
+
+    RepairPages(ReplicaContext context, Executor lane, String group) {
+        this.context = context;
+        this.lane = lane;
+        this.call = CALL.about(group);
+    }
+
+    /** The answer of this replica, once all that it tells of is committed. */
+    static CompletableFuture<byte[]> answer(GroupStores stores, Attempts attempts, Question question) {
+        return attempts.await(LAG_MAX, () -> stores.canAnswer(question.store, question.position))
+                .thenCompose(hasWaited -> {
+                    FileStreamStore store = stores.store(question.store);
+                    if (store == null || !stores.canAnswer(question.store, question.position)) {
+                        return Attempts.unavailable();
+                    }
+                    store.logAll();
+                    byte[] page = store.repair()
+                            .answer(question.request, stores.log().position())
+                            .toBytes();
+                    return stores.committed().thenApply(committed -> page);
+                });
+    }
+
+    int bytesMax(String server) {
+        return sizeFor(server).bytes();
+    }
+
+    private PageSize sizeFor(String server) {
+        return sizes.computeIfAbsent(server, any -> new PageSize());
+    }
+
+    /** Fails only if not even the first page comes. */
+    CompletableFuture<Batch> fetch(String server, Question first) {
+        return fetch(
+                server, first, new Batch(new ArrayList<>(), 0), context.pace().nanoTime());
+    }
+
+    private CompletableFuture<Batch> fetch(String server, Question question, Batch before, long begin) {
+        return ask(server, question).thenCompose(answer -> {
+            RepairPage page = RepairPage.read(answer, question.request);
+            before.pages.add(page);
+            Batch batch = new Batch(before.pages, before.bytes + answer.length);
+            if (question.request.part() != RepairPart.MESSAGES
+                    || page.end() == question.request.to()
+                    || batch.bytes >= BATCH_BYTES
+                    || context.pace().hasPassed(BATCH_TIME, begin)) {
+                return CompletableFuture.completedFuture(batch);
+            }
+            RepairRequest rest = question.request.after(page, bytesMax(server));
+            return fetch(server, new Question(question.store, question.position, rest), batch, begin)
+                    .exceptionally(failure -> batch);
+        });
+    }
+
+    private CompletableFuture<byte[]> ask(String server, Question question) {
+        PageSize size = sizeFor(server);
+        long begin = context.pace().nanoTime();
+        return context.calls().ask(server, call, question, lane, size.timeout()).whenComplete((answer, failure) -> {
+            long nanos = context.pace().nanoTime() - begin;
+            if (failure == null) {
+                size.answered(answer.length, nanos);
+            } else {
+                size.failed(nanos);
+            }
+        });
+    }
+}

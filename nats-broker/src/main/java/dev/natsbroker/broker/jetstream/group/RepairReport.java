@@ -1,0 +1,111 @@
+package dev.natsbroker.broker.jetstream.group;
+
+import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Tells the operator what the streams of a group lack, and how their repair goes on. Owned by the group's lane, except where noted. */
+final class RepairReport {
+    private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+    /** A group may have thousands of streams that wait for the same reason. */
+    private static final int WARNINGS_MAX = 10;
+
+    private final ReplicaContext context;
+    private final String subject;
+    private final Map<Long, String> problems = new ConcurrentHashMap<>();
+    private final Map<Long, String> obstacles = new HashMap<>();
+    private long reportedAt;
+    private long fetchedBytes;
+    private int warnings;
+
+    RepairReport(ReplicaContext context, String group) {
+        this.context = context;
+        this.subject = "JetStream: this server's replica of group " + group + ' ';
+    }
+
+    /** Why a store is not complete, or null. Any thread may ask. */
+    @Nullable
+    String problemOf(long number) {
+        return problems.get(number);
+    }
+
+    /** Logs what a store has found. */
+    void findings(GroupStores.Member member) {
+        member.store()
+                .newlyMended()
+                .forEach(line -> context.log().warn(nameOf(member) + "nothing is lost, but: " + line));
+        member.store()
+                .newDamage()
+                .forEach(line -> context.log()
+                        .warn(nameOf(member)
+                                + "its replica is damaged and is repaired from other servers; check this server's disk: "
+                                + line));
+    }
+
+    private static String nameOf(GroupStores.Member member) {
+        return "JetStream: stream '" + member.copy().account() + " > "
+                + member.copy().name() + "': ";
+    }
+
+    /** A store lacks something, and has just got so many bytes. */
+    void progress(GroupStores.Member member, long bytes) {
+        if (problems.isEmpty()) {
+            reportedAt = context.pace().nanoTime();
+        }
+        fetchedBytes += bytes;
+        if (bytes > 0) {
+            obstacles.remove(member.number());
+        }
+        String obstacle = obstacles.get(member.number());
+        problems.put(
+                member.number(),
+                "the replica lacks " + member.store().repair().describe()
+                        + (obstacle == null ? ", and is catching up" : ", and waits for " + obstacle));
+    }
+
+    void waits(GroupStores.Member member, String obstacle) {
+        boolean isNew = !obstacle.equals(obstacles.put(member.number(), obstacle));
+        progress(member, 0);
+        if (isNew && warnings++ < WARNINGS_MAX) {
+            context.log().warn(nameOf(member) + problems.get(member.number()));
+        }
+    }
+
+    void lost(GroupStores.Member member, String what) {
+        context.log()
+                .error(nameOf(member) + "no replica has " + what + ". It continues with what can be read:"
+                        + " look at 'lost' in its info and at its consumers, and restore it from a backup");
+    }
+
+    /** A store is complete, or has gone. */
+    void ended(long number) {
+        obstacles.remove(number);
+        if (problems.remove(number) != null && problems.isEmpty()) {
+            context.log().info(subject + "is complete again, after fetching " + kibibytes());
+            fetchedBytes = 0;
+            warnings = 0;
+        }
+    }
+
+    /** Logs the progress from time to time. */
+    void tick(LongSupplier missingMessages) {
+        if (!problems.isEmpty()
+                && context.pace().hasPassed(INTERVAL, reportedAt)
+                && obstacles.size() < problems.size()) {
+            reportedAt = context.pace().nanoTime();
+            warnings = 0;
+            context.log()
+                    .info(subject + "is catching up: it has fetched " + kibibytes() + ", and " + problems.size()
+                            + " of its streams lack up to " + missingMessages.getAsLong() + " messages");
+        }
+    }
+
+    private String kibibytes() {
+        return (fetchedBytes + 1023) / 1024 + " KiB";
+    }
+}

@@ -1,0 +1,261 @@
+package dev.natsbroker.broker.jetstream.group;
+
+import dev.natsbroker.broker.disk.DiskFullException;
+import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.Roster;
+import dev.natsbroker.broker.jetstream.replica.Replica;
+import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
+import dev.natsbroker.broker.jetstream.store.file.RepairPart;
+import dev.natsbroker.broker.jetstream.store.file.RepairRequest;
+import dev.natsbroker.broker.jetstream.store.file.StoreRepair;
+import dev.natsbroker.broker.lane.Lane;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the stores of a group complete that are damaged or have skipped a part of the log. They take turns, a batch at a time, so that a small one
+ * does not wait for a large one. Nothing is given up before every server has answered that it lacks the same. Owned by the group's lane, except
+ * where noted.
+ */
+final class Repairs {
+    private static final int STORES_AT_ONCE = 4;
+    private static final Duration RETRY = Duration.ofMillis(500);
+
+    /** A page waits for so long until this replica has applied the log as far as its source had. */
+    private static final Duration LAG_MAX = Duration.ofSeconds(10);
+
+    private record Turn(GroupStores.Member member, RepairRound round) {}
+
+    private final ReplicaContext context;
+    private final Lane lane;
+    private final Replica replica;
+    private final GroupHost host;
+    private final GroupStores stores;
+    private final Attempts attempts;
+    private final RepairPages pages;
+    private final RepairReport report;
+    private final String group;
+    private final Map<Long, GroupStores.Member> incomplete = new ConcurrentHashMap<>();
+    private final Queue<Turn> waiting = new ArrayDeque<>();
+    private final Set<CompletableFuture<?>> writing = new HashSet<>();
+    private int running;
+    private boolean isCheckpointDue;
+    private boolean isClosed;
+
+    Repairs(ReplicaContext context, Lane lane, Replica replica, GroupHost host, GroupStores stores) {
+        this.context = context;
+        this.lane = lane;
+        this.replica = replica;
+        this.host = host;
+        this.stores = stores;
+        this.group = replica.group();
+        this.attempts = new Attempts(context.pace(), lane);
+        this.pages = new RepairPages(context, lane, group);
+        this.report = new RepairReport(context, group);
+    }
+
+    boolean isEmpty() {
+        return incomplete.isEmpty();
+    }
+
+    /** How many messages each incomplete store lacks, by their numbers. Any thread may ask. */
+    Map<Long, Long> missingMessages() {
+        return incomplete.values().stream()
+                .collect(Collectors.toMap(
+                        GroupStores.Member::number,
+                        member -> member.store().repair().missingMessages()));
+    }
+
+    /** See {@link RepairReport#problemOf}. */
+    @Nullable
+    String problemOf(long number) {
+        return report.problemOf(number);
+    }
+
+    /** Begins to repair a store if it lacks anything. Its stream must not run meanwhile. */
+    void review(GroupStores.Member member) {
+        report.findings(member);
+        if (!member.store().isComplete() && incomplete.put(member.number(), member) == null) {
+            if (member.copy().entry() != null) {
+                member.copy().stop();
+                host.review(member.copy());
+            }
+            report.progress(member, 0);
+            lane.execute(() -> beginRound(member));
+        }
+    }
+
+    /** Whether a checkpoint may begin. If not, nothing new is written before it has. */
+    boolean allowsCheckpoint() {
+        isCheckpointDue = !writing.isEmpty();
+        return writing.isEmpty();
+    }
+
+    /** Completes when no file is being written any more. */
+    CompletableFuture<Void> close() {
+        isClosed = true;
+        return CompletableFuture.allOf(writing.toArray(CompletableFuture[]::new));
+    }
+
+    /** Complete replicas first, and of these the followers: the leader has enough to do. */
+    private void beginRound(GroupStores.Member member) {
+        Roster roster = context.roster();
+        String leader = replica.status().log().leader();
+        List<String> servers = host.servers().stream()
+                .filter(server ->
+                        !server.equals(context.self()) && (roster.isOnline(server) || !host.isRemoved(server)))
+                .sorted(Comparator.comparing((String server) ->
+                                roster.progressOf(server, group).incomplete().containsKey(member.number()))
+                        .thenComparing(server -> server.equals(leader))
+                        .thenComparing(server -> server))
+                .toList();
+        waiting.add(new Turn(member, new RepairRound(member.store().repair(), servers)));
+        proceed();
+    }
+
+    private void proceed() {
+        while (!isClosed && running < STORES_AT_ONCE && !waiting.isEmpty()) {
+            Turn turn = waiting.remove();
+            String server = turn.round.server();
+            if (isGone(turn.member) || turn.member.store().isComplete()) {
+                end(turn.member);
+            } else if (server == null) {
+                endRound(turn);
+            } else {
+                running++;
+                Attempts.guarded(() -> ask(server, turn))
+                        .whenCompleteAsync((done, failure) -> ended(turn, failure), lane);
+            }
+        }
+    }
+
+    private boolean isGone(GroupStores.Member member) {
+        return isClosed || stores.store(member.number()) != member.store();
+    }
+
+    private void ended(Turn turn, @Nullable Throwable failure) {
+        running--;
+        turn.member.store().repair().cancel();
+        if (failure != null && !isClosed) {
+            turn.round.skip(reasonOf(Attempts.causeOf(failure)));
+        }
+        report.tick(() ->
+                missingMessages().values().stream().mapToLong(Long::longValue).sum());
+        waiting.add(turn);
+        proceed();
+    }
+
+    private static String reasonOf(Throwable failure) {
+        return failure instanceof JetStreamException
+                ? "does not answer, or is not at the same place of the log"
+                : "has sent what cannot be stored here (" + failure + "); check this server's disk and its free space";
+    }
+
+    private CompletableFuture<Void> ask(String server, Turn turn) {
+        if (!context.roster().isOnline(server)) {
+            turn.round.skip("is offline: start it, or remove it from the cluster if it is gone for good");
+        } else if (context.roster().copiesFilesOnly(server)) {
+            turn.round.skip("runs an older version: upgrade it");
+        } else {
+            RepairRequest request = turn.round.request(pages.bytesMax(server));
+            if (request != null) {
+                return fetch(server, turn, request);
+            }
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private CompletableFuture<Void> fetch(String server, Turn turn, RepairRequest request) {
+        if (request.part() == RepairPart.MESSAGES && stores.log().isFull()) {
+            throw new CompletionException(new DiskFullException("The space that is left is kept for the logs", null));
+        }
+        return pages.fetch(server, new RepairPages.Question(turn.member.number(), stores.position(), request))
+                .thenCompose(batch -> attempts.repeat(LAG_MAX, () -> tryToTake(turn, request, batch))
+                        .thenCompose(taking -> taking));
+    }
+
+    /** Fails until the store has all that the pages know of, and no checkpoint runs. */
+    private CompletableFuture<CompletableFuture<Void>> tryToTake(
+            Turn turn, RepairRequest request, RepairPages.Batch batch) {
+        if (isGone(turn.member)) {
+            return CompletableFuture.completedFuture(CompletableFuture.completedFuture(null));
+        }
+        if (writing.isEmpty()) {
+            isCheckpointDue = false;
+        }
+        if (!stores.hasApplied(batch.last().position()) || isCheckpointDue || replica.isCheckpointing()) {
+            return Attempts.unavailable();
+        }
+        return CompletableFuture.completedFuture(Attempts.guarded(() -> take(turn, request, batch)));
+    }
+
+    private CompletableFuture<Void> take(Turn turn, RepairRequest request, RepairPages.Batch batch) {
+        StoreRepair.Work work = turn.member.store().repair().begin(request, batch.pages());
+        CompletableFuture<Void> written = request.part() == RepairPart.MESSAGES
+                ? context.write(lane, work::write)
+                : CompletableFuture.completedFuture(null);
+        writing.add(written);
+        return written.whenComplete((done, failure) -> writing.remove(written)).thenRun(() -> {
+            if (!isGone(turn.member)) {
+                install(work);
+                turn.round.answered(request, batch.last().end());
+                replica.grown(batch.bytes());
+                report.progress(turn.member, turn.round.hasChanged() ? batch.bytes() : 0);
+            }
+        });
+    }
+
+    /** A store that was changed by half must not be written to a checkpoint. */
+    private void install(StoreRepair.Work work) {
+        try {
+            work.done();
+        } catch (RuntimeException | OutOfMemoryError e) {
+            stores.log().assetFailed(e);
+            throw e;
+        }
+    }
+
+    private void endRound(Turn turn) {
+        String awaited = turn.round.awaited();
+        if (turn.round.hasChanged() && awaited.isEmpty()) {
+            lane.execute(() -> beginRound(turn.member));
+        } else if (awaited.isEmpty()) {
+            giveUp(turn.member);
+        } else {
+            if (!turn.round.hasChanged()) {
+                report.waits(turn.member, awaited);
+            }
+            context.pace().after(RETRY, lane, () -> beginRound(turn.member));
+        }
+    }
+
+    private void giveUp(GroupStores.Member member) {
+        String what = member.store().repair().describe();
+        if (member.store().repair().giveUp()) {
+            report.lost(member, what);
+        }
+        end(member);
+    }
+
+    private void end(GroupStores.Member member) {
+        incomplete.remove(member.number());
+        report.findings(member);
+        report.ended(member.number());
+        host.review(member.copy());
+        if (incomplete.isEmpty()) {
+            replica.requestCheckpoint();
+        }
+    }
+}

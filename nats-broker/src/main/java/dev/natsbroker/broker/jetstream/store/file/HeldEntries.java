@@ -1,0 +1,73 @@
+package dev.natsbroker.broker.jetstream.store.file;
+
+import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Watches the log for a store that lacks something. Deletions make less of it missing. While an answer of another replica is on its way, the entries
+ * that concern it are held, to be applied once more after it. Owned by the stream's lane.
+ */
+final class HeldEntries {
+    private record Entry(byte type, byte[] bytes, long position) {}
+
+    private static final int PURGE_FILTER_AT = 16;
+
+    private final StreamCore core;
+    private final List<Entry> held = new ArrayList<>();
+    private @Nullable RepairPart awaited;
+
+    HeldEntries(StreamCore core) {
+        this.core = core;
+    }
+
+    /** Holds what concerns a part from now on; null for nothing. */
+    void await(@Nullable RepairPart part) {
+        awaited = part;
+        held.clear();
+    }
+
+    /** Takes an entry before it is applied. */
+    void observe(byte type, byte[] bytes, int offset, int length, long position) {
+        core.dirty = true;
+        if (type == JournalEntries.REMOVE) {
+            core.missing.erases |= bytes[offset + Long.BYTES] != 0;
+            core.missing.remove(RepairPart.MESSAGES, Bytes.getLong(bytes, offset), Bytes.getLong(bytes, offset));
+        } else if (type == JournalEntries.CONSUMER_DELETE) {
+            core.missing.remove(RepairPart.CONSUMERS, Bytes.getInt(bytes, offset), Bytes.getInt(bytes, offset));
+        } else if (type == JournalEntries.PURGE && purgesAll(bytes, offset, length)) {
+            core.missing.remove(RepairPart.MESSAGES, 1, Bytes.getLong(bytes, offset) - 1);
+        } else if (awaited != null && awaited == partOf(type)) {
+            int end = type == JournalEntries.APPEND ? RecordCodec.payloadAt(bytes, offset) : offset + length;
+            held.add(new Entry(type, Arrays.copyOfRange(bytes, offset, end), position));
+        }
+    }
+
+    private static boolean purgesAll(byte[] bytes, int offset, int length) {
+        return SubjectFilter.of(Arrays.copyOfRange(bytes, offset + PURGE_FILTER_AT, offset + length))
+                .isAll();
+    }
+
+    private static @Nullable RepairPart partOf(byte type) {
+        return switch (type) {
+            case JournalEntries.STREAM_UPDATE, JournalEntries.NOTE -> RepairPart.DESCRIPTION;
+            case JournalEntries.CONSUMER_UPDATE, JournalEntries.CONSUMER_EFFECT -> RepairPart.CONSUMERS;
+            case JournalEntries.APPEND, JournalEntries.MESSAGE_ID -> RepairPart.IDS;
+            case JournalEntries.PURGE -> RepairPart.MESSAGES;
+            default -> null;
+        };
+    }
+
+    /** Passes on the entries after {@code position}, and holds no more. Of a message only the subject and the headers are there. */
+    void release(long position, GroupReplay.Target target) {
+        List<Entry> entries = List.copyOf(held);
+        await(null);
+        for (Entry entry : entries) {
+            if (entry.position > position) {
+                target.entry(entry.type, entry.bytes, 0, entry.bytes.length, entry.position);
+            }
+        }
+    }
+}

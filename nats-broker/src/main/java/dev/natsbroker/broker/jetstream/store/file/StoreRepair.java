@@ -1,0 +1,192 @@
+package dev.natsbroker.broker.jetstream.store.file;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the replica of a stream complete from other replicas, and answers them. The store follows the log all the while: what is missing is older
+ * than that. Nothing here is logged. Owned by the stream's lane, except where noted.
+ */
+public final class StoreRepair {
+    /** What is done with the answers to one request. No checkpoint of the store may run from its beginning to its end. */
+    public interface Work {
+        /** Called in the background; after a failure the store is as it was. */
+        default void write() throws IOException {}
+
+        /** Called on the lane afterwards. */
+        void done();
+    }
+
+    private static final int CONSUMER_ITEMS = 4;
+
+    private final StreamCore core;
+    private final StoreParts parts;
+    private final MissingData missing;
+
+    StoreRepair(StreamCore core, StoreParts parts) {
+        this.core = core;
+        this.parts = parts;
+        this.missing = core.missing;
+    }
+
+    /** How many messages are missing, at most; any thread may ask. */
+    public long missingMessages() {
+        return missing.messages();
+    }
+
+    /** What is missing, for the operator. */
+    public String describe() {
+        return missing.toString();
+    }
+
+    /** Another number whenever more or less is missing. */
+    public long revision() {
+        return missing.revision();
+    }
+
+    /** Reads all messages, so that any damage is found. Waits for the device. */
+    public void scrub() {
+        for (long next = core.nextLive(1); next != 0; next = core.nextLive(next + 1)) {
+            parts.reading().copyOfRecord(next);
+        }
+    }
+
+    /** The answer to another replica; the store has applied the log up to {@code position}. */
+    public RepairPage answer(RepairRequest request, long position) {
+        RepairSource source = new RepairSource(core, parts.reading(), request);
+        long end = switch (request.part()) {
+            case DESCRIPTION ->
+                source.addDescription(
+                        parts.description().get().meta(), parts.remembered().note());
+            case CONSUMERS -> source.addConsumers(parts.consumers());
+            case IDS -> source.addIds(parts.remembered().ids.table);
+            case DELETIONS, MESSAGES -> source.addMessages();
+        };
+        return source.page(position, end);
+    }
+
+    /**
+     * The request for the first range that is missing from a number of a part on, or in a later part; null if there is none. The other replica
+     * must have applied all of the log that this one has now. {@link #begin} or {@link #cancel} follows.
+     */
+    public @Nullable RepairRequest request(RepairPart first, long from, int bytesMax) {
+        for (RepairPart part : EnumSet.range(first, RepairPart.MESSAGES)) {
+            SequenceSet numbers = missing.of(part);
+            long next = numbers.next(part == first ? from : 1);
+            // Ids stand in the order of their sequences, so that none can be passed over.
+            if (next != 0 && (part != RepairPart.IDS || next == numbers.next(1))) {
+                parts.replay().held.await(part);
+                return new RepairRequest(part, next, numbers.endOf(next), bytesMax);
+            }
+        }
+        return null;
+    }
+
+    /** The last request gets no answer. */
+    public void cancel() {
+        parts.replay().held.await(null);
+    }
+
+    /** Takes the pages that follow each other from the beginning of a request on, once the store has applied the log as far as they have. */
+    public Work begin(RepairRequest request, List<RepairPage> pages) {
+        core.dirty = true;
+        if (request.part().compareTo(RepairPart.DELETIONS) < 0) {
+            return () -> take(request, pages);
+        }
+        MessageRepair messages = new MessageRepair(core, parts.changes(), parts.removal(), pages);
+        return new Work() {
+            @Override
+            public void write() throws IOException {
+                messages.write();
+            }
+
+            @Override
+            public void done() {
+                parts.checkpoints().forget(messages.install(request.from(), pages));
+                parts.replay()
+                        .held
+                        .release(
+                                0,
+                                (type, bytes, offset, length, position) ->
+                                        parts.changes().replay(type, bytes, offset, length, false));
+            }
+        };
+    }
+
+    private void take(RepairRequest request, List<RepairPage> pages) {
+        long from = request.from();
+        for (RepairPage page : pages) {
+            switch (request.part()) {
+                case DESCRIPTION -> takeDescription(page);
+                case CONSUMERS -> takeConsumers(from, page);
+                default -> takeIds(from, page);
+            }
+            from = page.end() + 1;
+        }
+        parts.replay().held.release(pages.get(0).position(), this::applyAgain);
+    }
+
+    /** Each part passes over what it has already, or still lacks. */
+    private void applyAgain(byte type, byte[] bytes, int offset, int length, long position) {
+        switch (type) {
+            case JournalEntries.STREAM_UPDATE -> parts.description().update(bytes, position);
+            case JournalEntries.CONSUMER_UPDATE, JournalEntries.CONSUMER_EFFECT ->
+                parts.consumers().replay(type, bytes, offset, length, position);
+            default -> parts.remembered().replay(type, bytes, offset, length);
+        }
+    }
+
+    private void takeDescription(RepairPage page) {
+        if (page.unknown.count() == 0) {
+            parts.description().replace(page.items.get(0), page.position());
+            parts.remembered().take(page.items.get(1));
+            missing.remove(RepairPart.DESCRIPTION, 1, 1);
+        }
+    }
+
+    private void takeConsumers(long from, RepairPage page) {
+        SequenceSet known = new SequenceSet();
+        missing.of(RepairPart.CONSUMERS).forEach(from, page.end(), known::add);
+        page.unknown.forEach(known::remove);
+        parts.consumers().dropIf(known::contains);
+        for (int i = 0; i < page.items.size(); i += CONSUMER_ITEMS) {
+            int id = Bytes.getInt(page.items.get(i), 0);
+            if (known.contains(id)) {
+                String name = new String(page.items.get(i + 1), StandardCharsets.UTF_8);
+                parts.consumers()
+                        .restore(new ConsumerFile(
+                                id, page.position(), name, page.items.get(i + 2), page.items.get(i + 3)));
+            }
+        }
+        known.forEach((first, last) -> missing.remove(RepairPart.CONSUMERS, first, last));
+    }
+
+    private void takeIds(long from, RepairPage page) {
+        if (page.unknown.count() == 0 && missing.of(RepairPart.IDS).next(1) == from) {
+            int at = 2 * Long.BYTES;
+            page.items.forEach(item -> parts.remembered()
+                    .ids
+                    .replay(item, at, item.length - at, Bytes.getLong(item, 0), Bytes.getLong(item, Long.BYTES)));
+            missing.remove(RepairPart.IDS, from, page.end());
+        }
+    }
+
+    /** No replica has what is missing: messages are lost, consumers go on from what is here. Returns whether anything is lost for certain. */
+    public boolean giveUp() {
+        boolean isLoss = Arrays.stream(RepairPart.values())
+                .anyMatch(part -> part != RepairPart.DELETIONS && missing.lacks(part));
+        new MessageRepair(core, parts.changes(), parts.removal(), List.of()).giveUp(1, MissingData.ALL);
+        if (missing.lacks(RepairPart.IDS)) {
+            parts.remembered().ids.readAgain();
+        }
+        for (RepairPart part : RepairPart.values()) {
+            missing.remove(part, 1, MissingData.ALL);
+        }
+        core.dirty = true;
+        return isLoss;
+    }
+}

@@ -1,0 +1,76 @@
+package dev.natsbroker.broker.jetstream.simulation;
+
+import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.disk.SimulatedDisk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Damages the files of replicas on a simulated disk. */
+record Damage(World world, SimulatedDisk disk) {
+    static boolean isOfReplica(Path file) {
+        return file.toString().contains("cluster") && !file.toString().contains("identity");
+    }
+
+    static boolean isSegment(Path file) {
+        return file.toString().endsWith(".seg");
+    }
+
+    /** Deletes, shortens or changes one of these files, if there is any. */
+    void toAnyOf(Predicate<Path> wanted) {
+        List<Path> files = disk.files(file -> isOfReplica(file) && wanted.test(file));
+        if (files.isEmpty()) {
+            return;
+        }
+        Path path = world.any(files);
+        try (DiskFile file = disk.open(path)) {
+            int how = file.size() == 0 ? 0 : world.random.nextInt(3);
+            world.tell("damage " + how + " to " + path);
+            switch (how) {
+                case 0 -> disk.delete(path);
+                case 1 -> file.truncate(world.random.nextLong(file.size()));
+                default -> disk.flipRandomBit(path);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Changes a bit in each file with such an ending; returns how many there are. */
+    int toAll(String ending) {
+        List<Path> files =
+                disk.files(file -> isOfReplica(file) && file.toString().endsWith(ending));
+        files.forEach(disk::flipRandomBit);
+        return files.size();
+    }
+
+    /** Changes a bit of the messages {@code message-N} whose numbers are wanted; returns how many there are. */
+    int toMessages(IntPredicate wanted) {
+        int count = 0;
+        for (Path path : disk.files(file -> isOfReplica(file) && isSegment(file))) {
+            Matcher message = Pattern.compile("(?<!: )message-(\\d+);").matcher(contentsOf(path));
+            while (message.find()) {
+                if (wanted.test(Integer.parseInt(message.group(1)))) {
+                    world.tell("damage to " + message.group() + " in " + path);
+                    disk.flipBit(path, message.start(), 0);
+                    count++;
+                }
+            }
+        }
+        return count;
+    }
+
+    private String contentsOf(Path path) {
+        try {
+            return new String(disk.read(path), StandardCharsets.ISO_8859_1);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
