@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *       that is empty it is one more than the last (0 for both when nothing was ever stored and no first sequence was given).
  *   <li>{@link #bytes} counts each message as {@link #sizeOf} says (file = subject + payload + 30, and headers + 4 if there are
  *       any; memory = subject + headers + payload + 16).
- *   <li>A read of a message that turns out to be damaged reports it (see {@link #damage}) and answers as if it was deleted.
+ *   <li>A read of a message that turns out to be damaged reports it (see {@link #damage}) and answers as if it was deleted. A replica throws
+ *       instead, and its stream is stopped: so a stream reads before it changes anything, never in between.
  * </ul>
  *
  * <p>Cost: append, read by sequence, last of a subject, count of a subject, removal: constant. {@link #nextMatching} with a literal
@@ -99,6 +100,11 @@ public interface StreamStore extends AutoCloseable {
 
     /** Reads a message; returns whether it is there. */
     boolean read(long sequence, StoredMessage into);
+
+    /** The same for who needs only its sequence and subject, until the store changes: these are known even if the message is damaged. */
+    default boolean readSubject(long sequence, StoredMessage into) {
+        return read(sequence, into);
+    }
 
     /** The first sequence at or after {@code fromSequence} whose message matches {@code filter}, or 0 if there is none. */
     long nextMatching(SubjectFilter filter, long fromSequence);

@@ -73,7 +73,7 @@ final class AgeLimit {
     private void forgetGone() {
         StreamStore store = stream.store();
         if (ttls.size() > 2 * store.messages() + GONE_MAX) {
-            ttls.retain(sequence -> store.read(sequence, message));
+            ttls.retain(store::has);
         }
     }
 

@@ -52,7 +52,7 @@ final class InterestRetention {
     /** A consumer does not need {@code sequence} any more. */
     boolean acknowledged(long sequence) {
         return stream.config().retention() != RetentionPolicy.LIMITS
-                && stream.store().read(sequence, message)
+                && stream.store().readSubject(sequence, message)
                 && !isNeeded(message)
                 && stream.store().remove(sequence, false);
     }
@@ -133,7 +133,7 @@ final class InterestRetention {
         if (sequence == 0 || sequence > last) {
             return 0;
         }
-        if (store.read(sequence, message) && isSpent.test(message)) {
+        if (store.readSubject(sequence, message) && isSpent.test(message)) {
             store.remove(sequence, false);
         }
         return sequence + 1;

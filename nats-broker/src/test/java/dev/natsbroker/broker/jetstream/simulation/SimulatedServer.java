@@ -74,10 +74,16 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
     /** Whether its questions and answers are lost; heartbeats and logs are not. */
     boolean losesCalls;
 
+    /** Whether only its requests for what its stores lack are lost. */
+    boolean losesRepairs;
+
     /** Whether nobody hears from it which groups it serves; its logs work. */
     boolean losesHeartbeats;
 
     int sentCalls;
+
+    /** How many bytes of questions and answers it has got. */
+    long receivedCallBytes;
 
     /** How far its clock is ahead. */
     Duration clockError;
@@ -261,7 +267,10 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         SimulatedServer other = world.servers.get(server);
         boolean isCall = topic.startsWith("calls");
         sentCalls += isCall ? 1 : 0;
-        if (other != null && world.connects(this, other) && !(isCall && losesCalls)) {
+        boolean isLost = isCall
+                && (losesCalls
+                        || losesRepairs && new String(message, StandardCharsets.ISO_8859_1).contains("repair-page"));
+        if (other != null && world.connects(this, other) && !isLost) {
             world.at(
                     arrivals.merge(server, world.soon(3), Math::max),
                     () -> other.receivers
@@ -285,6 +294,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
     public Runnable listen(String topic, Receiver receiver) {
         receivers.put(topic, (from, message) -> {
             overhear(topic, message);
+            receivedCallBytes += topic.startsWith("calls") ? message.length : 0;
             receiver.receive(from, message);
         });
         return () -> receivers.remove(topic);

@@ -34,7 +34,6 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
     private final JournalEntries entries;
     private final SubjectSearch search;
     private final MessageRemoval removal;
-    private final MessageChanges changes;
     private final LoggedChanges logged;
     private final MessageReading reading;
     private final Consumers consumers;
@@ -54,7 +53,7 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
         this.entries = new JournalEntries(context.log(), core.asset);
         this.search = new SubjectSearch(core);
         this.removal = new MessageRemoval(core, search);
-        this.changes = new MessageChanges(core, search, removal);
+        MessageChanges changes = new MessageChanges(core, search, removal);
         this.logged = new LoggedChanges(core, entries, search, changes, removal);
         this.reading = new MessageReading(core, removal);
         this.consumers = new Consumers(core, entries, states);
@@ -98,10 +97,7 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
             FileStoreContext context, Path directory, ConsumerStates states, boolean journalIsWhole)
             throws IOException {
         FileStreamStore store = describedIn(context, directory, states);
-        new StoreLoading(store.core, store.parts).load(journalIsWhole, null);
-        if (!store.isComplete()) { // it was a replica, and has no others any more
-            store.repair().giveUp();
-        }
+        new StoreLoading(store.core, store.parts).loadAlone(journalIsWhole);
         return store;
     }
 
@@ -206,6 +202,12 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
     public boolean read(long sequence, StoredMessage into) {
         used = true;
         return reading.read(sequence, into);
+    }
+
+    @Override
+    public boolean readSubject(long sequence, StoredMessage into) {
+        used = true;
+        return reading.readSubject(sequence, into);
     }
 
     @Override

@@ -50,6 +50,20 @@ final class MessageReading {
         return false;
     }
 
+    /** Shows the subject of a message, from the index. */
+    boolean readSubject(long sequence, StoredMessage into) {
+        Segment segment = core.segments.live(sequence);
+        SegmentIndex index = segment == null ? null : core.indexOf(segment);
+        int local =
+                segment == null || index == null ? SegmentIndex.NONE : index.locals[(int) (sequence - segment.first)];
+        if (index == null || local == SegmentIndex.NONE) {
+            return read(sequence, into);
+        }
+        int id = index.ids[local];
+        into.point(core.table.array(id), sequence, 0, core.table.offset(id), core.table.length(id), 0, 0);
+        return true;
+    }
+
     /** The record of a message, or null if it cannot be read. */
     byte @Nullable [] copyOfRecord(long sequence) {
         if (!tryRead(sequence, probe)) {

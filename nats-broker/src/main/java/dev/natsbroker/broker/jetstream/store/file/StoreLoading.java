@@ -6,13 +6,21 @@ import org.jspecify.annotations.Nullable;
 
 /** Fills the parts of a store from its files when it is opened. Used by one thread, once. */
 record StoreLoading(StreamCore core, StoreParts parts) {
+    /** Loads a store without replicas. If it was one, what it lacks is lost. */
+    void loadAlone(boolean journalIsWhole) throws IOException {
+        load(journalIsWhole, null);
+        if (!core.missing.isEmpty()) {
+            new StoreRepair(core, parts).giveUp();
+        }
+    }
+
     /**
-     * Loads a store.
+     * Loads the files.
      *
      * @param expected what a checkpoint has left that is known to have been written to its end, or null
      * @return whether the checkpoint file could be read
      */
-    boolean load(boolean journalIsWhole, @Nullable Inventory expected) throws IOException {
+    private boolean load(boolean journalIsWhole, @Nullable Inventory expected) throws IOException {
         Disk disk = core.context.disk();
         FoundFiles found = FoundFiles.list(disk, core.files);
         loadDamage(found);

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
 import dev.natsbroker.broker.runtime.Timers;
 import java.util.Arrays;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -153,19 +154,22 @@ public final class MessageIds {
     private void readMessages() {
         StreamStore store = stream.store();
         MessageTimes times = stream.times();
-        DedupeTable.Entries kept = table.entries(table.firstNumber(), table.nextNumber());
-        table.forgetAll();
+        DedupeTable all = new DedupeTable(
+                ThreadLocalRandom.current().nextLong()); // a read may fail, and must not cost the kept ones
         long from = store.firstAtOrAfter(times.date(times.now() - windowNanos));
         long[] next = {Math.max(1, from)};
-        kept.forEach((sequence, date, ids, offset, length) -> {
-            readMessages(next[0], sequence - 1);
-            table.put(ids, offset, length, sequence, date);
+        table.entries(table.firstNumber(), table.nextNumber()).forEach((sequence, date, ids, offset, length) -> {
+            readMessages(next[0], sequence - 1, all);
+            all.put(ids, offset, length, sequence, date);
             next[0] = Math.max(next[0], sequence + 1);
         });
-        readMessages(next[0], store.lastSequence());
+        readMessages(next[0], store.lastSequence(), all);
+        table.forgetAll();
+        all.entries(all.firstNumber(), all.nextNumber())
+                .forEach((sequence, date, ids, offset, length) -> table.put(ids, offset, length, sequence, date));
     }
 
-    private void readMessages(long from, long to) {
+    private void readMessages(long from, long to, DedupeTable into) {
         StreamStore store = stream.store();
         StoredMessage message = new StoredMessage();
         long end = to + 1;
@@ -174,7 +178,7 @@ public final class MessageIds {
                 sequence = store.nextMatching(SubjectFilter.ALL, sequence + 1)) {
             if (store.read(sequence, message)) {
                 byte[] id = idOf(message);
-                table.put(id, 0, id.length, sequence, message.timeNanos());
+                into.put(id, 0, id.length, sequence, message.timeNanos());
             }
         }
     }
