@@ -6,9 +6,8 @@ import dev.natsbroker.broker.jetstream.store.file.StoreRepair;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +18,8 @@ final class RepairRound {
     private final long revision;
     private final Deque<String> servers;
 
-    /** The servers that may have what is missing and could not be asked to the end, with the reason. */
-    private final Map<String, String> unasked = new TreeMap<>();
+    /** Why not all servers could be asked to the end. */
+    private final Set<String> obstacles = new TreeSet<>();
 
     private RepairPart part = RepairPart.DESCRIPTION;
     private long from = 1;
@@ -55,8 +54,14 @@ final class RepairRound {
 
     /** Passes over the present server for now. */
     void skip(String reason) {
-        unasked.put(servers.element(), reason);
+        obstacles.add("server '" + servers.element() + "', which " + reason);
         next();
+    }
+
+    /** Ends the round for a reason that lies with this server. */
+    void stop(String awaited) {
+        obstacles.add(awaited);
+        servers.clear();
     }
 
     private void next() {
@@ -70,10 +75,8 @@ final class RepairRound {
         return repair.revision() != revision;
     }
 
-    /** Whom the store waits for; empty if all were asked. */
+    /** What the store waits for; empty if all servers were asked. */
     String awaited() {
-        return unasked.entrySet().stream()
-                .map(each -> "server '" + each.getKey() + "', which " + each.getValue())
-                .collect(Collectors.joining(", and for "));
+        return String.join(", and for ", obstacles);
     }
 }

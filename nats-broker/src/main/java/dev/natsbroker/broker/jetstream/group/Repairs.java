@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Roster;
 import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
+import dev.natsbroker.broker.jetstream.store.StoreFullException;
 import dev.natsbroker.broker.jetstream.store.file.RepairPart;
 import dev.natsbroker.broker.jetstream.store.file.RepairRequest;
 import dev.natsbroker.broker.jetstream.store.file.StoreRepair;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -149,7 +149,7 @@ final class Repairs {
         running--;
         turn.member.store().repair().cancel();
         if (failure != null && !isClosed) {
-            turn.round.skip(reasonOf(Attempts.causeOf(failure)));
+            failed(turn.round, Attempts.causeOf(failure));
         }
         report.tick(() ->
                 missingMessages().values().stream().mapToLong(Long::longValue).sum());
@@ -157,10 +157,20 @@ final class Repairs {
         proceed();
     }
 
-    private static String reasonOf(Throwable failure) {
-        return failure instanceof JetStreamException
-                ? "does not answer, or is not at the same place of the log"
-                : "has sent what cannot be stored here (" + failure + "); check this server's disk and its free space";
+    private void failed(RepairRound round, Throwable cause) {
+        if (cause instanceof JetStreamException) {
+            round.skip("does not answer, or is not at the same place of the log");
+        } else if (cause instanceof DiskFullException || cause instanceof StoreFullException) {
+            awaitSpace(round);
+        } else {
+            round.skip("has sent what could not be stored (" + cause + "): check this server's disk");
+        }
+    }
+
+    /** A checkpoint deletes the files that the repair has made needless so far. */
+    private void awaitSpace(RepairRound round) {
+        round.stop("space on this server's disk: purge or delete what is not needed, or make the disk larger");
+        replica.requestCheckpoint();
     }
 
     private CompletableFuture<Void> ask(String server, Turn turn) {
@@ -179,7 +189,8 @@ final class Repairs {
 
     private CompletableFuture<Void> fetch(String server, Turn turn, RepairRequest request) {
         if (request.part() == RepairPart.MESSAGES && stores.log().isFull()) {
-            throw new CompletionException(new DiskFullException("The space that is left is kept for the logs", null));
+            awaitSpace(turn.round); // what is left is kept for the logs
+            return CompletableFuture.completedFuture(null);
         }
         return pages.fetch(server, new RepairPages.Question(turn.member.number(), stores.position(), request))
                 .thenCompose(batch -> attempts.repeat(LAG_MAX, () -> tryToTake(turn, request, batch))

@@ -34,7 +34,9 @@ final class MessageRepair {
         if (!records.isEmpty()) {
             core.writer.sealUpTo(RecordCodec.sequence(records.get(records.size() - 1), 0));
         }
-        this.patches = SegmentPatch.plan(core, records);
+        SequenceSet unknown = new SequenceSet();
+        pages.forEach(page -> page.unknown.forEach(unknown::add));
+        this.patches = SegmentPatch.plan(core, records, unknown);
     }
 
     /** Waits for the device. */

@@ -33,6 +33,7 @@ final class RepairSource {
     /** @param end what one of the other methods has returned */
     RepairPage page(long position, long end) {
         core.missing.of(request.part()).forEach(request.from(), end, unknown::add);
+        deleted.forEach(unknown::remove);
         return new RepairPage(position, end, deleted, unknown, lost, items);
     }
 

@@ -56,13 +56,17 @@ final class SegmentPatch {
         }
     }
 
-    /** @param records rising; all lie before the newest segment */
-    static List<SegmentPatch> plan(StreamCore core, List<byte[]> records) {
+    /**
+     * The patches for records that rise, and lie before the newest segment.
+     *
+     * @param unknown no new segment spans these sequences: it would be rewritten, and grow, with each batch that has some of them
+     */
+    static List<SegmentPatch> plan(StreamCore core, List<byte[]> records, SequenceSet unknown) {
         List<SegmentPatch> patches = new ArrayList<>();
         SegmentPatch patch = null;
         for (byte[] record : records) {
             long sequence = RecordCodec.sequence(record, 0);
-            if (patch == null || sequence > patch.limit) {
+            if (patch == null || sequence > patch.limit || isBetween(unknown.next(patch.last + 1), patch.last, sequence)) {
                 patch = new SegmentPatch(core, sequence);
                 patches.add(patch);
             }
@@ -70,6 +74,10 @@ final class SegmentPatch {
             patch.last = Math.max(patch.last, sequence);
         }
         return patches;
+    }
+
+    private static boolean isBetween(long sequence, long low, long high) {
+        return sequence > low && sequence < high;
     }
 
     /** Waits for the device. */

@@ -118,8 +118,10 @@ public final class Stocktaking {
         }
         if (extent.last() > core.last) {
             core.missing.add(RepairPart.MESSAGES, Math.max(core.last + 1, extent.first()), extent.last());
-            core.writer.sealUpTo(core.last); // so that filling the gap rewrites no older messages
-            parts.changes().skip(extent.last(), extent.lastTime());
+            core.last = extent.last();
+            core.lastTime = extent.lastTime();
+            core.first = core.messages == 0 ? core.last + 1 : core.first;
+            core.writer.sealUpTo(core.last); // the gap lies between segments, so that filling it rewrites none
         }
         consumers.nextId(extent.nextConsumer());
         core.dirty = true;
