@@ -15,12 +15,15 @@ enum Fault {
     BRIDGE,
     FULL_DISK,
     DAMAGED_FILES,
+    DAMAGE_EVERYWHERE,
     EMPTY_DISK,
     OLD_DISK,
     REPLACED_SERVER,
     ROLLING_RESTART,
     POWER_CUT_ONE,
-    POWER_CUT_ALL;
+    POWER_CUT_ALL,
+    SLOW_RETURN,
+    OVERLAPPING;
 
     static Fault named(String name) {
         return Stream.of(values())

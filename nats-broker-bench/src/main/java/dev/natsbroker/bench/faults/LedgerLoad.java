@@ -9,6 +9,7 @@ import java.util.TreeMap;
 final class LedgerLoad implements Workload {
     static final int PER_SECOND = 150;
 
+    private static final int USUAL_BYTES = 300;
     private static final int PAGE_MESSAGES_MAX = 2_000;
     private static final int PAGE_BYTES_MAX = 8 << 20;
 
@@ -23,6 +24,11 @@ final class LedgerLoad implements Workload {
         stream = ManagedStream.create(
                 clients.get(0), "LEDGER", clients.size(), "'subjects':['ledger']," + Publisher.DUPLICATE_WINDOW);
         publishing.start(clients, PER_SECOND, publisher::publish);
+    }
+
+    /** About how much it writes. */
+    long bytesPerSecond() {
+        return (long) PER_SECOND * Math.max(padding.bytes(), USUAL_BYTES);
     }
 
     AckGaps gaps() {

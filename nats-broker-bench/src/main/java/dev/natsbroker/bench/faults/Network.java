@@ -43,6 +43,18 @@ record Network(int hosts) {
         }
     }
 
+    /** Lets at most so many bytes a second reach a server. */
+    void slowDown(Server server, long bytesPerSecond) throws IOException {
+        Command.run(
+                "tc qdisc replace dev " + namespaceOf(server.host()) + " root tbf burst 256kb latency 100ms rate",
+                8 * bytesPerSecond);
+    }
+
+    /** Takes {@link #slowDown} back. */
+    void speedUp(Server server) throws IOException {
+        Command.run("tc qdisc delete dev " + namespaceOf(server.host()) + " root");
+    }
+
     void heal() throws IOException {
         for (int host = 1; host <= hosts; host++) {
             filter(host, "flush chain ip faults arriving");

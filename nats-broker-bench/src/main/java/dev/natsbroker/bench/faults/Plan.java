@@ -61,9 +61,9 @@ record Plan(long seed, Duration duration, int servers, List<Fault> faults, int p
         }
     }
 
-    /** The size of a disk that the load alone does not fill: a replica may lie beside the copy that replaces it, and a server leaves a quarter free. */
+    /** The size of a disk that the load alone does not fill: logs grow while no majority is complete, and a server leaves a quarter free. */
     long diskBytes() {
-        return (256L << 20) + duration.toSeconds() * (256 << 10) + 3 * paddingBytes();
+        return (256L << 20) + duration.toSeconds() * (256 << 10) + 5 * paddingBytes() / 2;
     }
 
     private long paddingBytes() {

@@ -12,6 +12,21 @@ import tools.jackson.databind.JsonNode;
 final class Saboteur {
     private static final int NOT_A_MEMBER = 10044;
 
+    /** What may strike while a server catches up: none of it destroys a copy. */
+    private static final List<Fault> SECOND_FAULTS = List.of(
+            Fault.KILL_MAJORITY,
+            Fault.KILL_ALL,
+            Fault.PAUSE,
+            Fault.HALVES,
+            Fault.ONE_WAY,
+            Fault.FULL_DISK,
+            Fault.POWER_CUT_ALL);
+
+    /** A slow line has this factor of what the load writes, and some more for all else. */
+    private static final int LINE_FACTOR = 3;
+
+    private static final long LINE_BYTES_MIN = 256 << 10;
+
     private final Cluster cluster;
     private final Random random;
     private final Server leader;
@@ -19,12 +34,14 @@ final class Saboteur {
     private final List<Server> victims;
 
     private final AckGaps gaps;
+    private final long lineBytes;
     private final Tally tally;
 
     Saboteur(Cluster cluster, LedgerLoad ledger, Random random, Tally tally) {
         this.cluster = cluster;
         this.random = random;
         this.gaps = ledger.gaps();
+        this.lineBytes = LINE_BYTES_MIN + LINE_FACTOR * ledger.bytesPerSecond();
         this.tally = tally;
         this.leader = cluster.named(Patience.retry("a leader", ledger.stream()::leader));
         this.victims = new ArrayList<>(cluster.servers());
@@ -56,12 +73,15 @@ final class Saboteur {
             case BRIDGE -> part(minority, majority.subList(1, majority.size()));
             case FULL_DISK -> fillDisk(victims.get(0));
             case DAMAGED_FILES -> damageFiles(victims.get(0));
+            case DAMAGE_EVERYWHERE -> damageEverywhere();
             case EMPTY_DISK -> emptyDisk(victims.get(0));
             case OLD_DISK -> oldDisk(victims.get(0), victims.subList(1, victims.size()));
             case REPLACED_SERVER -> replace(victims.get(0), victims.get(1));
             case ROLLING_RESTART -> restartInTurn();
             case POWER_CUT_ONE -> cutPower(victims.subList(0, 1));
             case POWER_CUT_ALL -> cutPower(victims);
+            case SLOW_RETURN -> returnSlowly(victims.get(0), 0);
+            case OVERLAPPING -> returnSlowly(victims.get(0), 2);
         }
     }
 
@@ -129,6 +149,43 @@ final class Saboteur {
         end(random.nextBoolean() ? "KILL" : "TERM", List.of(server));
         FileDamage.inflict(server.volume().store(), random).forEach(damage -> Progress.say("  " + damage));
         server.start();
+    }
+
+    /** Each message has one server on which it may be hit, for the whole round: damage stays until somebody reads it. */
+    private void damageEverywhere() throws IOException {
+        end(random.nextBoolean() ? "KILL" : "TERM", victims);
+        for (Server server : victims) {
+            int count = FileDamage.inflictOnMessages(
+                    server.volume().store(), number -> number % victims.size() == server.host() - 1, random);
+            Progress.say("  " + count + " messages damaged on " + server);
+        }
+        start(victims);
+    }
+
+    /** The server has missed much, or everything, and gets it over a slow line while further faults strike. */
+    private void returnSlowly(Server server, int furtherFaults) throws IOException {
+        end("KILL", List.of(server));
+        if (random.nextBoolean()) {
+            Progress.say("  " + server + " loses its disk");
+            server.volume().empty();
+        } else {
+            Patience.pause(20_000 + random.nextInt(20_000));
+        }
+        Progress.say("  " + (lineBytes >> 10) + " KiB a second reach " + server);
+        cluster.network().slowDown(server, lineBytes);
+        server.start();
+        Patience.retry("the start of " + server, () -> server.page("/varz"));
+        last();
+        List<Fault> possible = SECOND_FAULTS.stream()
+                .filter(fault -> !fault.cutsPower() || cluster.canLosePower())
+                .toList();
+        for (int i = 0; i < furtherFaults; i++) {
+            Collections.shuffle(victims, random);
+            inflict(possible.get(random.nextInt(possible.size())));
+            last();
+        }
+        last();
+        cluster.network().speedUp(server);
     }
 
     private static void emptyDisk(Server server) throws IOException {

@@ -66,7 +66,9 @@ final class SegmentPatch {
         SegmentPatch patch = null;
         for (byte[] record : records) {
             long sequence = RecordCodec.sequence(record, 0);
-            if (patch == null || sequence > patch.limit || isBetween(unknown.next(patch.last + 1), patch.last, sequence)) {
+            if (patch == null
+                    || sequence > patch.limit
+                    || isBetween(unknown.next(patch.last + 1), patch.last, sequence)) {
                 patch = new SegmentPatch(core, sequence);
                 patches.add(patch);
             }
