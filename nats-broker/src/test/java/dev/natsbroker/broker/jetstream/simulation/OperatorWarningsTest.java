@@ -124,7 +124,8 @@ class OperatorWarningsTest {
                 "$JS.API.STREAM.MSG.GET.s",
                 "{'seq':1}",
                 answer -> answer.payload().contains("10037"));
-        assertThat(world.faults).anyMatch(line -> line.matches(".* all replicas of group \\S+ are damaged.*"));
+        assertThat(world.faults)
+                .anyMatch(line -> line.contains("no replica has 1 of its messages, from sequence 1 on"));
         client.insist("STREAM.INFO.s", "", info -> info.path("state").has("lost"));
         client.insist("STREAM.MSG.GET.s", "{'seq':20}", any -> true);
         client.gather("s", "more", ack -> ack.json().path("seq").asInt(0) > 20);
