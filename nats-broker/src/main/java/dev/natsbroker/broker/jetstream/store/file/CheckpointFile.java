@@ -77,6 +77,9 @@ record CheckpointFile(
         }
         byte[] missing = new byte[body.remaining()];
         body.get(missing);
+        if (!MissingData.isWellFormed(missing)) {
+            throw new DamagedFileException(path + " contradicts itself");
+        }
         return new CheckpointFile(number, position, last, lastTime, nextConsumer, segments, missing);
     }
 

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
 import java.io.ByteArrayOutputStream;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.Map;
@@ -98,7 +99,20 @@ final class MissingData {
             for (RepairPart part : RepairPart.values()) {
                 SequenceSet.decode(bytes).forEach((from, to) -> add(part, from, to));
             }
+            if (bytes.hasRemaining()) {
+                throw new IllegalArgumentException(bytes.remaining() + " bytes follow the last list of sequences");
+            }
             erases = encoded[0] != 0;
+        }
+    }
+
+    /** Whether {@link #load} can read these bytes. */
+    static boolean isWellFormed(byte[] encoded) {
+        try {
+            new MissingData().load(encoded);
+            return true;
+        } catch (IllegalArgumentException | BufferUnderflowException e) {
+            return false;
         }
     }
 
