@@ -147,7 +147,8 @@ class ReleasedStoresTest {
         public void write(Level level, String line) {
             if (isEnabled(level)
                     && (level != Level.WARN
-                            || line.matches(".*(damaged|cannot trust|old copy|has failed|waits for a copy).*"))) {
+                            || line.matches(
+                                    ".*(damaged|cannot trust|old copy|has failed|waits for the checkpoint|replica lacks).*"))) {
                 errors.add(line);
             }
         }

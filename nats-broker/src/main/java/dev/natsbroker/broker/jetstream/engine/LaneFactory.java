@@ -2,8 +2,7 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.account.AccountPublishers;
 import dev.natsbroker.broker.config.JetStreamOptions;
-import dev.natsbroker.broker.jetstream.model.JetStreamError;
-import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.stream.core.CommitQueue;
 import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.lane.Lane;
@@ -101,9 +100,7 @@ public record LaneFactory(
     }
 
     private void report(String who, Throwable failure) {
-        // A replica's store ends the task that reads a damaged message, and has reported that itself.
-        if (!(failure instanceof JetStreamException refusal
-                && refusal.error().is(JetStreamError.CLUSTER_NOT_AVAILABLE))) {
+        if (!(failure instanceof MissingMessageException)) { // the store has reported that one
             new LaneFailures(log, memory).report("JetStream: " + who, failure);
         }
     }

@@ -121,7 +121,8 @@ class LostServersTest {
         app.makeLeader("s", "S3");
         assertThat(app.contents("s")).isEqualTo(texts(1, 10));
         assertThat(cluster.log())
-                .anyMatch(line -> line.contains("S3 WARN") && line.contains("is damaged and is repaired from"));
+                .anyMatch(line ->
+                        line.contains("S3 WARN") && line.contains("is damaged and is repaired from other servers"));
     }
 
     @Test

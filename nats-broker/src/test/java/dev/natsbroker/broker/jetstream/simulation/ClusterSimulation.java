@@ -74,8 +74,7 @@ final class ClusterSimulation {
         awaitHealth();
         ledgers.forEach(this::audit);
         deleteAll();
-        ledgers.forEach(ledger -> ledger.debtors().stream()
-                .filter(server -> !damagesAll) // a get that finds damage is not answered
+        ledgers.forEach(ledger -> ledger.debtors()
                 .forEach(server -> world.faults.add(server + " has dropped a direct get of " + ledger.kind)));
         assertThat(world.faults)
                 .filteredOn(fault -> !hasBadDisk || !fault.startsWith(FRAGILE) || fault.contains("no replica has"))

@@ -6,7 +6,9 @@ import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
@@ -254,6 +256,50 @@ class RepairTest {
         assertThat(world.story)
                 .anyMatch(line -> line.contains("is damaged"))
                 .noneMatch(line -> line.contains("leads group"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            s   | {'seq':30}
+            s   | {'seq':30,'batch':5}
+            s   | {'multi_last':['s']}
+            s.s | ""
+            """)
+    void shouldHaveADirectGetRepeatedThatFindsDamage(String subject, String request) {
+        create("s");
+        publish("s", 30);
+        stopAll();
+        List.of("S1", "S2", "S3").forEach(this::start);
+        cluster.awaitHealth();
+        world.runFor(SETTLING);
+        damage("S2", number -> number == 30);
+        List<SimulatedClient.Heard> answers = new ArrayList<>();
+
+        client.get(world.servers.get("S2"), subject, request, answers::add);
+        world.runFor(SETTLING);
+
+        assertThat(answers).singleElement().matches(answer -> answer.hasStatus(503));
+        assertThat(sequencesAt("S2", "s")).hasSize(30);
+    }
+
+    @Test
+    void shouldTellOfAConsumerWhoseFilesHaveGoneAndFetchIt() throws IOException {
+        create("s");
+        addConsumer("c");
+        publish("s", 30);
+        client.gather("$JS.API.CONSUMER.MSG.NEXT.s.c", "1", any -> true);
+        world.runFor(SETTLING);
+        stop("S3");
+        for (Path file : disk("S3").files(file -> file.toString().contains("consumers"))) {
+            disk("S3").delete(file);
+        }
+
+        start("S3");
+        cluster.awaitHealth();
+
+        assertThat(world.faults).anyMatch(line -> line.matches("S3 .*The file of a consumer is missing.*"));
+        lead("S3", "s");
+        assertThat(deliveredOf("c")).isOne();
     }
 
     @Test

@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
-import dev.natsbroker.broker.jetstream.model.JetStreamError;
-import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import java.io.IOException;
 import java.util.Arrays;
@@ -38,14 +37,14 @@ final class MessageReading {
     /**
      * Shows a message; false if there is none, or none that can be read.
      *
-     * @throws JetStreamException 10008 if other replicas may have it: nobody must take it for deleted
+     * @throws MissingMessageException if other replicas may have it
      */
     boolean read(long sequence, StoredMessage into) {
         if (tryRead(sequence, into)) {
             return true;
         }
         if (core.missing.lacks(RepairPart.MESSAGES, sequence)) {
-            throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
+            throw new MissingMessageException();
         }
         return false;
     }

@@ -62,6 +62,10 @@ public final class Stocktaking {
         Inventory.Extent extent = expected.extent();
         core.erasedAt = extent == null ? core.checkpointPosition : extent.erasedAt();
         consumers.expect(expected.consumers());
+        if (found.checkpoint() == expected.checkpoint()
+                && !Set.copyOf(found.consumers()).containsAll(expected.consumers())) {
+            core.damage.report("The file of a consumer is missing in " + core.files.consumers());
+        }
         if (expected.hasNote() && !found.hasNote()) {
             core.damage.report(RepairPart.DESCRIPTION, core.files.note() + " is missing");
         }
@@ -76,8 +80,8 @@ public final class Stocktaking {
             core.damage.report("Files of " + core.files.directory() + " are missing, or older than they were");
             skipTo(expected);
         } else if (found.checkpoint() > expected.checkpoint() && extent != null && !extent.complete()) {
-            lackAll(expected.consumers()); // their files are written after the checkpoint file, which may call them
-            // repaired
+            // Their files are written after the checkpoint file, which may call them repaired.
+            lackAll(expected.consumers());
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream.read;
 
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
@@ -24,6 +25,7 @@ public final class DirectGet {
     /** All servers that can answer a direct get are one queue group. */
     public static final String QUEUE = SystemQueue.NAME;
 
+    /** This replica cannot answer, and another one may: the client has to ask again. */
     static final byte[] NO_RESPONDERS = DirectReply.statusOf("503");
 
     private static final byte[] NOT_FOUND = DirectReply.statusOf("404 Message Not Found");
@@ -78,7 +80,15 @@ public final class DirectGet {
         } else if (request.batch() > 0 || !request.multiLast().isEmpty()) {
             batch(request, message);
         } else {
+            single(request, message);
+        }
+    }
+
+    private void single(MessageGetRequest request, Message message) {
+        try {
             send(read(stream.store(), request, stored), request.isWithoutHeaders(), message);
+        } catch (MissingMessageException e) {
+            status(NO_RESPONDERS, message);
         }
     }
 
@@ -119,7 +129,11 @@ public final class DirectGet {
         }
         int start = wantedSubject(message);
         int length = message.subjectOffset() + message.subjectLength() - start;
-        send(readLastOf(message.buffer(), start, length), withoutHeaders, message);
+        try {
+            send(readLastOf(message.buffer(), start, length), withoutHeaders, message);
+        } catch (MissingMessageException e) {
+            status(NO_RESPONDERS, message);
+        }
     }
 
     /** A message that turns out to be damaged has left the stream: the one before it is the last then. */

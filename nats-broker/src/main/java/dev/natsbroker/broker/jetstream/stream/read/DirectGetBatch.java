@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream.read;
 
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.stream.core.ReadableStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -20,9 +21,11 @@ final class DirectGetBatch {
         boolean step();
     }
 
+    private record Pending(Answer answer, byte[] reply) {}
+
     private final ReadableStream stream;
     private final DirectReply replies;
-    private final Deque<Answer> answers = new ArrayDeque<>();
+    private final Deque<Pending> answers = new ArrayDeque<>();
     private boolean isGoingOn;
 
     DirectGetBatch(ReadableStream stream, DirectReply replies) {
@@ -36,10 +39,14 @@ final class DirectGetBatch {
             replies.status(TOO_MANY_REQUESTS, reply, 0, reply.length);
             return;
         }
-        answers.add(
-                request.multiLast().isEmpty()
-                        ? new RangeAnswer(stream, replies, request, end, reply)
-                        : new LastMessagesAnswer(stream, replies, request, end, reply));
+        try {
+            Answer answer = request.multiLast().isEmpty()
+                    ? new RangeAnswer(stream, replies, request, end, reply)
+                    : new LastMessagesAnswer(stream, replies, request, end, reply);
+            answers.add(new Pending(answer, reply));
+        } catch (MissingMessageException e) {
+            refuse(reply);
+        }
         if (!isGoingOn) {
             step();
         }
@@ -51,13 +58,27 @@ final class DirectGetBatch {
             answers.clear();
             return;
         }
-        Answer answer = answers.poll();
-        if (answer != null && !answer.step()) {
-            answers.add(answer);
+        Pending pending = answers.poll();
+        if (pending != null && !step(pending)) {
+            answers.add(pending);
         }
         if (!answers.isEmpty()) {
             goOn(stream.host().publisher().takeStallNanos());
         }
+    }
+
+    /** Returns whether the answer has ended. */
+    private boolean step(Pending pending) {
+        try {
+            return pending.answer.step();
+        } catch (MissingMessageException e) {
+            refuse(pending.reply);
+            return true;
+        }
+    }
+
+    private void refuse(byte[] reply) {
+        replies.status(DirectGet.NO_RESPONDERS, reply, 0, reply.length);
     }
 
     private void goOn(long pauseNanos) {
