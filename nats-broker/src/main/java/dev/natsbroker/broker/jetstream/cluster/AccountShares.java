@@ -13,6 +13,7 @@ import dev.natsbroker.broker.jetstream.meta.Tier;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.peer.Usage;
+import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +25,6 @@ import java.util.stream.Collectors;
 /** Counts what accounts use on this server, and applies their limits to what they use on all servers. Owned by the control lane. */
 final class AccountShares {
 
-    private static final int REPLICAS_MAX = 5;
     private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(10);
 
     private final ClusterContext cluster;
@@ -115,8 +115,8 @@ final class AccountShares {
     }
 
     private static long[] ceilings(AccountResources resources, List<Usage> usage, boolean memory) {
-        long[] ceilings = new long[REPLICAS_MAX + 1];
-        for (int replicas = 1; replicas <= REPLICAS_MAX; replicas++) {
+        long[] ceilings = new long[StreamConfigRules.REPLICAS_MAX + 1];
+        for (int replicas = 1; replicas <= StreamConfigRules.REPLICAS_MAX; replicas++) {
             Tier tier = Tier.of(resources.limits(), replicas);
             if (tier != null) {
                 long left = (tier.bytesMax(memory) - tier.used(usage, memory)) / tier.weightOf(replicas);

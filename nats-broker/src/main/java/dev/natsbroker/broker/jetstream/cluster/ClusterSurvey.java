@@ -74,7 +74,9 @@ record ClusterSurvey(ClusterContext cluster, Seat meta, Groups groups, Homes hom
             String problem = joined == null
                     ? null
                     : joined.streams().problemOf(stream.site().copy());
-            problem = problem != null || group == null ? problem : problemOf(group);
+            if (problem == null && group != null) {
+                problem = problemOf(group);
+            }
             if (problem != null) {
                 problems.put(stream.key(), problem);
             }

@@ -94,8 +94,7 @@ public final class Consumer implements StreamListener {
     /** Goes on as a new consumer that has {@linkplain #begin begun}. */
     public void create() {
         start();
-        // A cluster of nats-servers announces the consumers that its meta leader assigns, and direct ones are not among
-        // them.
+        // A cluster of nats-servers announces only what its meta leader assigns, which direct consumers are not.
         if (!context.config().direct() || context.host.cluster() == null) {
             advisories.created();
         }

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -13,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * What an account uses and may use. Usage and the number of consumers are thread-safe; reservations are made on the control lane.
  */
 public final class AccountResources {
-    private static final int REPLICAS_MAX = 5;
 
     private final StorageUsage usage;
     private final StorageUsage server;
@@ -34,7 +34,7 @@ public final class AccountResources {
     }
 
     private static int missingTiersOf(JetStreamAccountOptions limits) {
-        return IntStream.rangeClosed(1, REPLICAS_MAX)
+        return IntStream.rangeClosed(1, StreamConfigRules.REPLICAS_MAX)
                 .filter(replicas -> !limits.tiers().isEmpty() && !limits.tiers().containsKey("R" + replicas))
                 .map(replicas -> 1 << replicas)
                 .sum();

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.group;
 
+import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import java.time.Duration;
 import java.util.HashMap;
@@ -25,7 +26,7 @@ final class RepairReport {
 
     RepairReport(ReplicaContext context, String group) {
         this.context = context;
-        this.subject = "JetStream: this server's replica of group " + group + ' ';
+        this.subject = Replica.logPrefix(group);
     }
 
     /** Why a store is not complete, or null. Any thread may ask. */

@@ -206,7 +206,7 @@ final class Repairs {
         if (writing.isEmpty()) {
             isCheckpointDue = false;
         }
-        if (!stores.hasApplied(batch.last().position()) || isCheckpointDue || replica.isCheckpointing()) {
+        if (!stores.hasApplied(batch.last().position()) || isCheckpointDue || replica.checkpointIfDue()) {
             return Attempts.unavailable();
         }
         return CompletableFuture.completedFuture(Attempts.guarded(() -> take(turn, request, batch)));

@@ -88,7 +88,7 @@ final class CheckpointFetch {
                         lane);
     }
 
-    /** The leader first: it is sure to have the log that follows its checkpoint. */
+    /** Those that send a manifest first, and of these the leader: it is sure to have the log that follows its checkpoint. */
     private List<String> others(GroupStatus known) {
         Set<String> servers = new LinkedHashSet<>();
         // A newcomer knows no voters yet, and all founders may have been replaced.

@@ -9,7 +9,6 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,9 +60,9 @@ final class Checkpoints {
 
     /** The latest checkpoint up to which the log may forget, unless that was returned before; else null. */
     @Nullable
-    LogMark release(LongPredicate mayForget) {
+    LogMark release(ReplicaState state) {
         LogMark released = null;
-        while (!unreleased.isEmpty() && mayForget.test(unreleased.element().index())) {
+        while (!unreleased.isEmpty() && state.mayForget(unreleased.element().index())) {
             released = unreleased.remove();
         }
         return released;

@@ -38,9 +38,6 @@ public final class Replica {
     private static final Duration TICK = Duration.ofMillis(250);
     private static final Duration RETRY = Duration.ofSeconds(1);
 
-    /** For so long a replica that lacks something leaves an election to complete ones. It may have the only log that can win. */
-    private static final Duration INCOMPLETE_DELAY = Duration.ofSeconds(2);
-
     private static final int READ_BYTES = 1 << 20;
     private static final long NO_COPY = Long.MIN_VALUE;
 
@@ -60,6 +57,7 @@ public final class Replica {
     private final CopySource copies;
     private final CheckpointFetch fetch;
     private final Trouble trouble;
+    private final Candidacy candidacy;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     private volatile @Nullable ReplicatedLog log;
@@ -79,12 +77,9 @@ public final class Replica {
 
     private boolean isDamaged;
     private boolean scrubs;
-    private boolean hasGivenUpTerm;
-    private boolean isEligible;
     private boolean isBusy;
     private boolean isClosing;
     private long retryAt;
-    private long otherLeaderAt;
 
     /** A replica in {@code directory} that does nothing before {@link #open}. */
     public Replica(ReplicaContext context, Executor lane, String group, Path directory, ReplicaState state) {
@@ -97,8 +92,8 @@ public final class Replica {
         this.copies = new CopySource(context, lane, files, checkpoints);
         this.fetch = new CheckpointFetch(context, lane, group, files, state);
         this.trouble = new Trouble(context.log(), group);
+        this.candidacy = new Candidacy(context);
         this.retryAt = context.pace().nanoTime();
-        this.otherLeaderAt = retryAt;
     }
 
     /** Opens the log, see {@link Consensus.Membership}. Called in the background, until it succeeds. */
@@ -122,6 +117,11 @@ public final class Replica {
             return CompletableFuture.completedFuture(true);
         });
         lane.execute(this::tick);
+    }
+
+    /** How the lines of the server's log begin that tell of a group's replica. */
+    public static String logPrefix(String group) {
+        return "JetStream: this server's replica of group " + group + ' ';
     }
 
     /** The name of its group. Thread-safe. */
@@ -172,8 +172,8 @@ public final class Replica {
         checkpoints.grown(bytes);
     }
 
-    /** Whether a checkpoint runs, or is about to. */
-    public boolean isCheckpointing() {
+    /** Begins a checkpoint if one is due; returns whether one runs. */
+    public boolean checkpointIfDue() {
         step();
         return checkpoints.isRunning();
     }
@@ -189,7 +189,7 @@ public final class Replica {
         if (log == null || closed.isDone()) {
             return;
         }
-        updateEligibility();
+        candidacy.update(log(), isSound(), term != null || isSound() && state.isComplete());
         releaseLog();
         if (isBusy) {
             return;
@@ -204,28 +204,11 @@ public final class Replica {
         }
     }
 
-    /** A replica that has given up a term must lose it before it stands again. */
-    private void updateEligibility() {
-        boolean may = isSound() && !hasGivenUpTerm && (state.isComplete() || term != null || lacksLeader());
-        if (may != isEligible) {
-            isEligible = may;
-            log().eligible(may);
-        }
-    }
-
-    private boolean lacksLeader() {
-        String leader = log().status().leader();
-        if (leader != null && !leader.equals(context.self())) {
-            otherLeaderAt = context.pace().nanoTime();
-        }
-        return context.pace().hasPassed(INCOMPLETE_DELAY, otherLeaderAt);
-    }
-
     private void releaseLog() {
         if (isSound() && state.isComplete()) {
             completeAt = Math.max(completeAt, applied.index());
         }
-        LogMark released = isClosing ? null : checkpoints.release(state::mayForget);
+        LogMark released = isClosing ? null : checkpoints.release(state);
         if (released != null) {
             log().checkpointed(released);
         }
@@ -285,7 +268,7 @@ public final class Replica {
         applied = manifest.mark();
         exhausted = applied.index();
         scrubs = false;
-        otherLeaderAt = context.pace().nanoTime();
+        candidacy.restartDelay();
         checkpoints.startAt(manifest, state.isComplete());
     }
 
@@ -410,7 +393,7 @@ public final class Replica {
             term = null;
             leaderSince = null;
             elected = null;
-            hasGivenUpTerm = true;
+            candidacy.gaveUpTerm();
             if (!state.depose()) {
                 spoil();
             }
@@ -479,7 +462,7 @@ public final class Replica {
             note(() -> {
                 elected = null;
                 endTerm();
-                hasGivenUpTerm = false;
+                candidacy.lostTerm();
             });
         }
 

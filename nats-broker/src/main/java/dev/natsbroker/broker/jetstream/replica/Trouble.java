@@ -13,7 +13,7 @@ final class Trouble {
 
     Trouble(ServerLog log, String group) {
         this.log = log;
-        this.subject = "JetStream: this server's replica of group " + group + ' ';
+        this.subject = Replica.logPrefix(group);
     }
 
     /** What is wrong, or null. */

@@ -17,10 +17,12 @@ import java.util.concurrent.TimeUnit;
  * gets. Pure functions: they return the configuration as it is to be used or throw {@link JetStreamException}.
  */
 public final class StreamConfigRules {
+    /** The most replicas that a stream may have. */
+    public static final int REPLICAS_MAX = 5;
+
     static final long LEAST_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long DUPLICATE_WINDOW_NANOS = TimeUnit.MINUTES.toNanos(2);
-    private static final int REPLICAS_MAX = 5;
     private static final long UNLIMITED = -1;
 
     private StreamConfigRules() {}

@@ -80,9 +80,10 @@ final class DamageLog {
 
     /** Messages are lost, {@code to} inclusive; returns how many of them were not known to be. */
     long lost(long from, long to) {
-        return missing == null
-                ? giveUp(from, to)
-                : sequences.contains(from) ? 0 : missing.add(RepairPart.MESSAGES, from, to);
+        if (missing == null) {
+            return giveUp(from, to);
+        }
+        return sequences.contains(from) ? 0 : missing.add(RepairPart.MESSAGES, from, to);
     }
 
     /** The same for messages that no replica has either. */

@@ -93,11 +93,8 @@ final class SegmentLosses {
         core.dirty = true;
         if (lost > 0 || known == 0) {
             core.damage.bytes(bytes);
-            core.damage.report(what
-                    + (lost == 0
-                            ? "; no message is lost"
-                            : (core.missing.isEmpty() ? "; messages lost: " : "; messages missing: ") + lost + ", "
-                                    + from + " to " + to));
+            String fate = core.missing.isEmpty() ? "; messages lost: " : "; messages missing: ";
+            core.damage.report(what + (lost == 0 ? "; no message is lost" : fate + lost + ", " + from + " to " + to));
         }
     }
 

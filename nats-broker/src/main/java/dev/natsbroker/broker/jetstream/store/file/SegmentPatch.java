@@ -128,8 +128,7 @@ final class SegmentPatch {
                     .deletes()
                     .forEach(listed::add);
         } catch (DamagedFileException | NoSuchFileException e) {
-            // Only for a list that is damaged in the segment: that was found when the store was opened without this
-            // file.
+            // Only for a list that is damaged in the segment, which was found when the store was opened.
         }
     }
 

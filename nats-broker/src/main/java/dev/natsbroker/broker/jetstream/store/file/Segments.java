@@ -221,14 +221,14 @@ final class Segments {
     }
 
     /** Forgets the index; it is loaded again when it is needed. */
-    void dropIndex(Segment segment) {
+    private void dropIndex(Segment segment) {
         if (segment.index != null && segment.sealed) {
             loadedBytes -= segment.index.cost();
         }
         segment.index = null;
     }
 
-    void closeFile(Segment segment) {
+    private void closeFile(Segment segment) {
         DiskFile file = segment.file;
         segment.file = null;
         if (file != null) {

@@ -154,8 +154,8 @@ public final class MessageIds {
     private void readMessages() {
         StreamStore store = stream.store();
         MessageTimes times = stream.times();
-        DedupeTable all = new DedupeTable(
-                ThreadLocalRandom.current().nextLong()); // a read may fail, and must not cost the kept ones
+        // Collected apart: a read may fail, and must not cost the ids that are kept.
+        DedupeTable all = new DedupeTable(ThreadLocalRandom.current().nextLong());
         long from = store.firstAtOrAfter(times.date(times.now() - windowNanos));
         long[] next = {Math.max(1, from)};
         table.entries(table.firstNumber(), table.nextNumber()).forEach((sequence, date, ids, offset, length) -> {
