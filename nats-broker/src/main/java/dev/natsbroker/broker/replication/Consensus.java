@@ -32,6 +32,26 @@ public interface Consensus extends AutoCloseable {
      */
     ReplicatedLog open(Membership membership, ReplicatedLog.Listener listener) throws IOException;
 
+    /** What a replica is in a log that continues another one. */
+    enum Role {
+        /** No member, until the leader admits it. */
+        NEWCOMER,
+        /** The only member if it has voted in the earlier log, else a newcomer. */
+        SOLE_MEMBER_IF_VOTER,
+        /** The only member, whatever it has missed. */
+        SOLE_MEMBER
+    }
+
+    /**
+     * Begins the log of a new group with all entries of a closed replica, committed or not. A sole member commits them when it is opened. Members
+     * of the earlier group cannot reach the new one, which has another name. Waits for the device.
+     *
+     * @param earlier stays as it is
+     * @param next its directory is empty
+     * @return false if the earlier log is missing or damaged; what the new directory holds then has to be removed
+     */
+    boolean continueLog(Membership earlier, Membership next, Role role) throws IOException;
+
     /** Ends what the logs share, after they were closed. */
     @Override
     void close();

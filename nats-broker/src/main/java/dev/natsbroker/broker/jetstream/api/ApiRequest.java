@@ -23,6 +23,9 @@ import tools.jackson.databind.JsonNode;
 final class ApiRequest {
 
     static final String PREFIX = "$JS.API.";
+
+    /** Of the requests that nats-server does not have. It stays a part of their names. */
+    static final String OWN_PREFIX = "$BROKER.API.";
     /** What the objects of a request take beside its text. */
     private static final int OVERHEAD = 400;
 
@@ -46,7 +49,7 @@ final class ApiRequest {
         this.served = served;
         this.answers = served;
         this.subject = new String(bytes, message.subjectOffset(), message.subjectLength(), StandardCharsets.UTF_8);
-        this.tokens = subject.substring(PREFIX.length()).split("\\.", -1);
+        this.tokens = name().split("\\.", -1);
         this.reply = copy(bytes, message.replyOffset(), message.replyLength());
         this.headers = copy(bytes, message.bodyOffset(), message.headersLength());
         this.body = copy(bytes, payload, message.bodyLength() - message.headersLength());
@@ -119,7 +122,7 @@ final class ApiRequest {
 
     /** The subject after {@code $JS.API.}. */
     String name() {
-        return subject.substring(PREFIX.length());
+        return subject.startsWith(PREFIX) ? subject.substring(PREFIX.length()) : subject;
     }
 
     /** A token after {@code $JS.API.}, from 0. */

@@ -24,7 +24,7 @@ record ApiResponse(byte[] json, byte[] headers, boolean isError, boolean isAudit
     /** What the types of responses begin with. */
     static final String TYPE_PREFIX = "io.nats.jetstream.api.v1.";
 
-    /** Begins a response of this type, without its prefix. */
+    /** Begins a response of this type; one of nats-server's is given without its prefix. */
     static Builder of(String type) {
         return new Builder(type);
     }
@@ -45,7 +45,7 @@ record ApiResponse(byte[] json, byte[] headers, boolean isError, boolean isAudit
         private boolean isError;
 
         private Builder(String type) {
-            raw("{\"type\":\"" + TYPE_PREFIX + type + '"');
+            raw("{\"type\":\"" + (type.contains(".") ? "" : TYPE_PREFIX) + type + '"');
         }
 
         /** The member {@code error}. */

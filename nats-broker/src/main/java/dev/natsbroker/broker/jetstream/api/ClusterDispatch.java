@@ -5,6 +5,7 @@ import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.cluster.FollowedStream;
 import dev.natsbroker.broker.jetstream.meta.MetaGroup;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Roster;
@@ -50,6 +51,11 @@ final class ClusterDispatch {
     }
 
     void take(ApiEndpoint endpoint, ApiRequest request) {
+        String conflict = node.conflict();
+        if (conflict != null) {
+            refuseInConflict(endpoint, request, conflict);
+            return;
+        }
         ClusterMember member = node.member();
         if (member != null && request.origin() != null && placesStream(endpoint)) {
             member.inquiries().tellOrigin(endpoint.streamOf(request));
@@ -58,6 +64,15 @@ final class ClusterDispatch {
             case SELF -> answer(endpoint, request);
             case NONE -> awaitLeader(endpoint, request);
             case OTHER -> {}
+        }
+    }
+
+    /** Two clusters have no leader in common, so the server of the client gives the one answer. */
+    private void refuseInConflict(ApiEndpoint endpoint, ApiRequest request, String conflict) {
+        if (request.origin() != null && !node.isAnsweredByOthers()) {
+            ApiError usual = JetStreamError.CLUSTER_NOT_AVAILABLE.toError();
+            ApiError error = new ApiError(usual.code(), usual.errCode(), conflict);
+            queue.accept(endpoint.answeredBy(same -> CompletableFuture.failedFuture(error.toException())), request);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
@@ -60,7 +61,9 @@ final class ClusterEndpoints {
     }
 
     static List<ApiEndpoint> ofSystem(ApiContext context, ClusterNode node) {
-        return new PeerApi(node, new CatalogApi(context, node)).systemEndpoints();
+        List<ApiEndpoint> all = new ArrayList<>(new PeerApi(node, new CatalogApi(context, node)).systemEndpoints());
+ all.addAll(new RescueApi(node).endpoints());
+ return all;
     }
 
     private static ApiEndpoint ofMeta(ApiEndpoint single, ApiHandler handler) {

@@ -83,6 +83,9 @@ public final class JetStreamApi {
         systemAccount = account.isSystem() ? account : systemAccount;
         List<String> subjects = cluster == null || account.account() == null ? List.of(">") : ClusterEndpoints.SUBJECTS;
         subjects.forEach(subject -> account.subscribe(ApiRequest.PREFIX + subject, sink));
+        if (cluster != null && account.isSystem()) {
+            account.subscribe(ApiRequest.OWN_PREFIX + "STREAM.RESCUE.*.*", sink);
+        }
     }
 
     /** Whether an account is served, and has JetStream. */

@@ -3,7 +3,6 @@ package dev.natsbroker.broker.jetstream.api;
 import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.meta.Catalog;
-import dev.natsbroker.broker.jetstream.meta.MetaGroup;
 import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
 import dev.natsbroker.broker.jetstream.meta.ServerRecord;
 import dev.natsbroker.broker.jetstream.meta.StreamDecisions;
@@ -105,9 +104,7 @@ final class PeerApi {
                 ofSystem(
                         "ACCOUNT.STREAM.CANCEL_MOVE.*.*",
                         "stream_update_response",
-                        request -> cancelMove(streamOf(request), "stream_update_response")),
-                ofSystem("META.RESCUE", "meta_rescue_response", this::rescue)
-                        .answeredBy(ApiEndpoint.Scope.SERVER, this::rescue));
+                        request -> cancelMove(streamOf(request), "stream_update_response")));
     }
 
     private static ApiEndpoint ofSystem(String pattern, String type, ApiHandler handler) {
@@ -156,11 +153,14 @@ final class PeerApi {
                 .thenApply(ApiResponse.Builder::build);
     }
 
-    /** A request without a server leaves the choice to the cluster. */
+    /** A request without a server leaves the choice to the cluster, which takes one that lacks the tags if there is one. */
     private String serverToLeave(StreamRecord stream, PeerRequest wanted) {
         List<String> servers = stream.site().servers();
         if (!wanted.namesServer()) {
-            return servers.get(0);
+            return servers.stream()
+        .filter(name -> !wanted.tags().stream().allMatch(Objects.requireNonNull(catalog().servers().get(name)).profile()::hasTag))
+        .findFirst()
+        .orElse(servers.get(0));
         }
         List<String> known = catalog().servers().values().stream()
                 .filter(server -> wanted.allowsCluster(server.profile().cluster()))
@@ -171,12 +171,5 @@ final class PeerApi {
             throw JetStreamError.CLUSTER_PEER_NOT_MEMBER.toException();
         }
         return server;
-    }
-
-    private CompletionStage<ApiResponse> rescue(ApiRequest request) {
-        throw JetStreamError.CLUSTER_RESCUE.toException(
-                member().meta().roster().leaderOf(MetaGroup.ID) != null
-                        ? "raft: leader is known"
-                        : "this server never lowers a quorum: start a majority of the servers, or found a new cluster from this server's store");
     }
 }

@@ -38,6 +38,10 @@ final class Adoption {
         }
         return cluster.onControl(copy.ask(copy::definition)).thenCompose(definition -> {
             StreamConfig config = definition.config();
+            if (cluster.catalog().find(Home.keyOf(copy)) != null) {
+                // An earlier request may have been decided meanwhile: the next step finds out whose entry that is.
+                return CompletableFuture.completedFuture(false);
+            }
             if (!cluster.catalog()
                     .overlapping(copy.account(), config.subjects())
                     .isEmpty()) {
@@ -49,6 +53,22 @@ final class Adoption {
                     .thenCompose(revision -> cluster.attempts()
                             .await(PATIENCE, () -> cluster.catalog().revision() >= revision));
         });
+    }
+
+    /** A rescue of the meta group has lost the change that placed a copy. One with a single replica is adopted; the others are kept unused. */
+    CompletableFuture<?> afterRescue(Home holder, StreamCopy copy, @Nullable StreamRecord known) {
+        if (copy.entry() != null) {
+            return copy.change(copy::stop);
+        }
+        // An entry from before the rescue is another stream, or the source of a move that this copy was the target of.
+        if (holder == home && (known == null || known.site().copy() > cluster.numberOf(copy))) {
+            return next(copy, known);
+        }
+        holder.remove(copy);
+        cluster.log()
+                .warn("JetStream: copy " + cluster.numberOf(copy) + " of stream " + Home.keyOf(copy)
+                        + " is not served, because the rescue of the meta group has lost its entry. Its files are kept in the store");
+        return CompletableFuture.completedFuture(false);
     }
 
     private CompletableFuture<Boolean> setAside(StreamCopy copy, String what) {

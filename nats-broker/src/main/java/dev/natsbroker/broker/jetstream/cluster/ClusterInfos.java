@@ -82,13 +82,19 @@ record ClusterInfos(ClusterContext cluster) {
         return self == null ? "" : self.profile().cluster();
     }
 
-    /** The other servers by name, as this one sees them; without a leader, this one too. */
+    /** The other servers by name, as this one sees them; without a leader, this one too. A removed one is left out before its streams have moved. */
     List<PeerInfo> replicas(Collection<String> servers, String leader, GroupStatus status) {
         return servers.stream()
                 .filter(server -> leader.isEmpty() || !server.equals(cluster.self()))
+                .filter(server -> !isRemoved(server))
                 .sorted()
                 .map(server -> peer(server, leader, status))
                 .toList();
+    }
+
+    private boolean isRemoved(String server) {
+        ServerRecord known = cluster.catalog().servers().get(server);
+        return known != null && known.removed();
     }
 
     private PeerInfo peer(String server, String leader, GroupStatus status) {

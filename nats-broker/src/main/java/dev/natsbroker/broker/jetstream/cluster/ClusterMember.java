@@ -4,7 +4,6 @@ import dev.natsbroker.broker.jetstream.engine.ClusterAdvisory;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.info.PeerInfo;
 import dev.natsbroker.broker.jetstream.meta.CatalogChange;
-import dev.natsbroker.broker.jetstream.meta.GroupRecord;
 import dev.natsbroker.broker.jetstream.meta.MetaContext;
 import dev.natsbroker.broker.jetstream.meta.MetaGroup;
 import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
@@ -12,10 +11,10 @@ import dev.natsbroker.broker.jetstream.meta.ServerRecord;
 import dev.natsbroker.broker.jetstream.meta.StreamDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.Upkeep;
+import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Charter;
 import dev.natsbroker.broker.jetstream.peer.ReplicaProgress;
-import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.Term;
 import dev.natsbroker.broker.replication.GroupStatus;
 import java.time.Duration;
@@ -37,6 +36,10 @@ public final class ClusterMember implements MetaGroup.Listener {
     private final Runnable heartbeat;
     private final MetaContext meta;
     private final Seat metaSeat;
+    private final MetaRescue metaRescue;
+    private final PairRecovery pairs;
+    private final StreamRescue streamRescue;
+    private final StoreIdentity identity;
     private final Upkeep upkeep;
     private final Homes homes;
     private final Reconciler reconciler;
@@ -55,20 +58,16 @@ public final class ClusterMember implements MetaGroup.Listener {
         this.heartbeat = heartbeat;
         Charter charter = cluster.charter();
         MetaGroup group = new MetaGroup(cluster.catalog(), cluster.control(), this);
-        Replica replica = new Replica(
-                cluster.replicas(),
-                cluster.control(),
-                charter.id() + "-meta",
-                cluster.directory().resolve("meta"),
-                group);
+        this.identity = identity;
         this.meta = new MetaContext(
                 cluster.catalog(),
                 group,
                 cluster.roster(),
                 cluster.hosting().setup().clock(),
                 cluster.engine().options().uniqueTag());
-        this.metaSeat = new Seat(
-                cluster, identity, new GroupRecord(MetaGroup.ID, charter.founders(), charter.firstLeader()), replica);
+        this.metaRescue = new MetaRescue(cluster, identity, group, heartbeat);
+        this.metaSeat = metaRescue.seat();
+        this.pairs = new PairRecovery(cluster, meta);
         this.upkeep = new Upkeep(meta, charter, cluster.pace());
         this.homes = new Homes(cluster);
         this.reconciler = new Reconciler(cluster, homes, heartbeat);
@@ -76,6 +75,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         this.leadership = new Leadership(cluster, homes, group, metaSeat, this::reviewStreams);
         this.shares = new AccountShares(cluster, groups);
         this.inquiries = new StreamInquiries(cluster, homes, reconciler, groups);
+        this.streamRescue = new StreamRescue(cluster, meta, groups);
         this.clients = new RequestClients(cluster);
         this.survey = new ClusterSurvey(cluster, metaSeat, groups, homes, reconciler);
     }
@@ -88,8 +88,18 @@ public final class ClusterMember implements MetaGroup.Listener {
         new RequestDrain(cluster).start();
         inquiries.start();
         clients.start();
+        streamRescue.start();
+        cluster.answer(ReplicaStanding.CALL, this::standingIn);
         metaSeat.open();
         fenceLocalStreams();
+    }
+
+    private CompletableFuture<ReplicaStanding> standingIn(long group) {
+        Groups.Joined joined = groups.joined().get(group);
+        Seat seat = group == MetaGroup.ID ? metaSeat : joined == null ? null : joined.seat();
+        return seat == null || !seat.isOpen() || isClosed
+                ? Attempts.unavailable()
+                : CompletableFuture.completedFuture(ReplicaStanding.of(cluster.self(), identity.store(), seat));
     }
 
     private void fenceLocalStreams() {
@@ -111,6 +121,22 @@ public final class ClusterMember implements MetaGroup.Listener {
     /** Enters and removes servers. */
     public Upkeep upkeep() {
         return upkeep;
+    }
+
+    /** Continues the meta group without a majority. */
+    public MetaRescue metaRescue() {
+        return metaRescue;
+    }
+
+    /** The same for the group of a stream. */
+    public StreamRescue streamRescue() {
+        return streamRescue;
+    }
+
+    /** The servers of this cluster as far as this one knows. */
+    Set<String> serverNames() {
+        Set<String> known = cluster.catalog().serverNames(false);
+        return known.isEmpty() ? cluster.charter().founders().keySet() : known;
     }
 
     /** Hands over what this server leads. */
@@ -189,12 +215,17 @@ public final class ClusterMember implements MetaGroup.Listener {
     void heard() {
         upkeep.enterServers();
         groups.noteLeaders();
+        if (homes.led().values().stream().anyMatch(GroupHome::reviewHold)) {
+            reviewStreams();
+        }
     }
 
     /** Called about once a second. */
     void review(boolean isLeaving) {
         updateVoters();
         upkeep.review();
+        pairs.review();
+        metaRescue.review();
         groups.review();
         if (isLeaving || isRemoved) {
             leadership.resignAll();
@@ -213,6 +244,9 @@ public final class ClusterMember implements MetaGroup.Listener {
         List<StreamKey> keys = new ArrayList<>(change.removedStreams());
         change.streams().forEach(stream -> keys.add(stream.key()));
         reconciler.review(keys);
+        if (!change.rescues().isEmpty()) {
+            reviewStreams();
+        }
     }
 
     /** A removed server that runs has to follow the catalog for as long as it holds streams: they could not move otherwise. */
@@ -267,6 +301,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     CompletableFuture<?> close() {
         isClosed = true;
         reconciler.stop();
+        metaRescue.close();
         return CompletableFuture.allOf(groups.stopReads(), leadership.resignAll())
                 .thenCompose(resigned -> CompletableFuture.allOf(groups.close(), metaSeat.close()))
                 .whenComplete((done, failure) -> cluster.replicas().calls().close());

@@ -11,6 +11,7 @@ import dev.natsbroker.broker.jetstream.peer.Charter;
 import dev.natsbroker.broker.jetstream.peer.Codec;
 import dev.natsbroker.broker.jetstream.peer.Founding;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
+import dev.natsbroker.broker.jetstream.peer.RecoveryStatus;
 import dev.natsbroker.broker.jetstream.peer.Roster;
 import dev.natsbroker.broker.jetstream.peer.ServerProfile;
 import dev.natsbroker.broker.jetstream.peer.Surroundings;
@@ -49,6 +50,7 @@ public final class ClusterNode {
     private final Roster roster;
     private final Founding founding;
     private final PeerClocks clocks;
+    private final OtherClusters others;
     private final Map<String, Long> warnedAt = new HashMap<>();
     private Runnable listening = () -> {};
     private @Nullable ClusterMember member;
@@ -71,6 +73,7 @@ public final class ClusterNode {
         this.identity = StoreIdentity.open(setup.disk(), hosting.directory(), self, setup.random());
         this.roster = new Roster(parts.pace());
         this.founding = new Founding(self, parts.pace(), setup.random());
+        this.others = new OtherClusters(parts.pace());
         this.clocks = new PeerClocks(setup.clock(), parts.pace(), setup.log());
     }
 
@@ -112,7 +115,17 @@ public final class ClusterNode {
         return setup.control()
                 .ask(() -> member == null
                         ? ClusterFigures.UNFOUNDED
-                        : member.survey().figures());
+                        : member.survey().figures(conflict()));
+    }
+
+    /** Why this server answers no requests, because another cluster gets them as well; null if there is none. */
+    public @Nullable String conflict() {
+        return others.conflict(roster);
+    }
+
+    /** Whether that other cluster answers them. */
+    public boolean isAnsweredByOthers() {
+        return others.answerRequests();
     }
 
     /** The streams of which this server has a replica that does not lead. Thread-safe. */
@@ -145,6 +158,10 @@ public final class ClusterNode {
         }
         report(present, ++ticks % USAGE_TICKS == 0);
         present.heard();
+        String conflict = conflict();
+        if (conflict != null) {
+            warn(" conflict", conflict.substring("JetStream ".length()));
+        }
         if (ticks % 2 == 0) {
             present.review(shownPresence() == Heartbeat.Presence.LEAVING);
         }
@@ -185,7 +202,7 @@ public final class ClusterNode {
                 shownPresence(),
                 setup.clock().now().toEpochMilli(),
                 identity.isExtension(),
-                member == null ? Map.of() : member.progress());
+                member == null ? Map.of() : member.progress(), recoveryStatus());
         roster.heard(self, own);
         if (member != null) {
             member.noteLeaders();
@@ -194,6 +211,14 @@ public final class ClusterNode {
         if (own.charter() != null || !around.awaitsHub()) {
             parts.network().broadcast(TOPIC, Codec.encode(own));
         }
+    }
+
+    private RecoveryStatus recoveryStatus() {
+        ClusterMember present = member;
+        return present == null
+                ? RecoveryStatus.NONE
+                : new RecoveryStatus(
+                        identity.epoch(), present.meta().catalog().rescuedAt(), others.includesAnyOf(present::serverNames), conflict() != null);
     }
 
     private void hear(String from, byte[] message) {
@@ -207,17 +232,17 @@ public final class ClusterNode {
                             + "' is ignored because its heartbeat cannot be read: run the same version on all servers");
             return;
         }
-        Charter own = identity.charter();
-        Charter other = heartbeat.charter();
         if (from.equals(self)) {
             warn(
                     from,
                     "another server is named '" + self + "', too: stop it, and give each server its own server_name");
-        } else if (own != null && other != null && !own.equals(other)) {
+        } else if (OtherClusters.isForeign(heartbeat, identity)) {
+            others.heard(from, heartbeat);
             warn(
                     from,
-                    "server '" + from + "' is ignored because it has the data of JetStream cluster " + other.id()
-                            + ", and this server that of " + own.id()
+                    "server '" + from + "' is ignored because it has the data of JetStream cluster "
+                            + OtherClusters.nameOf(heartbeat.charter(), heartbeat.recovery().epoch())
+                            + ", and this server that of " + OtherClusters.nameOf(identity.charter(), identity.epoch())
                             + ": start the one that does not belong here with an empty store_dir");
         } else {
             welcome(from, heartbeat);
@@ -232,6 +257,7 @@ public final class ClusterNode {
             beat(usage);
         }
         if (member != null) {
+            member.metaRescue().follow(heartbeat.recovery().epoch());
             member.heard();
         } else if (presence == Heartbeat.Presence.STAYING) {
             seek();
@@ -256,7 +282,11 @@ public final class ClusterNode {
         }
     }
 
-    private static String reasonToWait(Surroundings around) {
+    private String reasonToWait(Surroundings around) {
+        if (Founding.chartersOf(roster.online()).size() > 1) {
+            return "does not know which cluster to join, because the servers " + roster.online().keySet()
+                    + " have the data of different ones: stop those that do not belong here";
+        }
         if (around.awaitsHub()) {
             return "waits for the JetStream cluster of its hub: check the leaf node connection of the system account and that the domain is the same, or set"
                     + " extension_hint: no_extend to run JetStream apart";

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /** Gathers what monitoring shows of the cluster. Used on the control lane. */
 record ClusterSurvey(ClusterContext cluster, Seat meta, Groups groups, Homes homes, Reconciler reconciler) {
 
-    ClusterFigures figures() {
+    /** @param conflict see {@link ClusterNode#conflict} */
+    ClusterFigures figures(@Nullable String conflict) {
         Map<Long, ClusterFigures.Group> shown = new TreeMap<>();
         groups.joined()
                 .forEach((id, group) -> shown.put(
@@ -34,7 +35,7 @@ record ClusterSurvey(ClusterContext cluster, Seat meta, Groups groups, Homes hom
                 new ClusterInfos(cluster).clusterName(),
                 ofMeta,
                 List.copyOf(shown.values()),
-                metaProblem(ofMeta),
+                conflict != null ? conflict : metaProblem(ofMeta),
                 streamProblems(shown),
                 groups.elections(),
                 groups.times().count(),
@@ -76,6 +77,9 @@ record ClusterSurvey(ClusterContext cluster, Seat meta, Groups groups, Homes hom
                     : joined.streams().problemOf(stream.site().copy());
             if (problem == null && group != null) {
                 problem = problemOf(group);
+            }
+            if (problem == null && joined != null && joined.seat().lacksMembers()) {
+                problem = "its group waits for a majority of " + stream.site().servers() + ": start them, or move or scale down the stream";
             }
             if (problem != null) {
                 problems.put(stream.key(), problem);

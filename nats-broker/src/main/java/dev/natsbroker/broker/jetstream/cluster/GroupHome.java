@@ -20,6 +20,7 @@ final class GroupHome extends Home {
     private final Instant since;
     private CompletableFuture<Void> handingOver = CompletableFuture.completedFuture(null);
     private boolean isResting;
+    private boolean isOnHold;
 
     /** Shared by all who ask before it begins. */
     private @Nullable CompletableFuture<Boolean> nextConfirmation;
@@ -29,6 +30,7 @@ final class GroupHome extends Home {
         this.cluster = cluster;
         this.seat = seat;
         this.lead = lead;
+ this.isOnHold = seat.lacksMembers();
         this.since = cluster.hosting().setup().clock().now();
     }
 
@@ -66,6 +68,19 @@ final class GroupHome extends Home {
                     });
         }
         return handingOver;
+    }
+
+    /** What a sole member acknowledged would be on one disk only. */
+    @Override
+    boolean isOnHold() {
+        return isOnHold;
+    }
+
+    /** Returns whether the hold has just ended. */
+    boolean reviewHold() {
+        boolean wasOnHold = isOnHold;
+        isOnHold = wasOnHold && seat.lacksMembers();
+        return wasOnHold && !isOnHold;
     }
 
     boolean isHandingOver() {

@@ -12,8 +12,10 @@ import dev.natsbroker.broker.jetstream.group.StreamGroup;
 import dev.natsbroker.broker.jetstream.meta.CatalogChange;
 import dev.natsbroker.broker.jetstream.meta.GroupRecord;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.peer.Continuation;
 import dev.natsbroker.broker.jetstream.peer.ReplicaProgress;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
+import dev.natsbroker.broker.jetstream.replica.ReplicaTransfer;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
@@ -164,21 +166,40 @@ final class Groups {
             if (group.servers().contains(cluster.self()) && !joined.containsKey(group.id())) {
                 Joined made = new Joined(group);
                 joined.put(group.id(), made);
-                made.seat.open();
+                open(made);
             }
         }
         offers.follow(change);
         change.removedGroups().forEach(this::leave);
     }
 
+    private void open(Joined made) {
+        GroupRecord group = made.seat.group();
+        Continuation how = group.continuation();
+        Joined earlier = how != null && new Predecessor(cluster, identity, group).isTakenOver() ? joined.remove(how.earlier()) : null;
+        if (earlier == null) {
+            made.seat.open();
+        } else {
+            earlier.watch.close();
+            made.seat.openAfter(earlier.seat.close());
+        }
+    }
+
     private void leave(long group) {
         Joined left = joined.remove(group);
         if (left != null) {
+ left.watch.close();
             ReplicaContext replicas = cluster.replicas();
             CompletableFuture<Void> removed = left.seat
                     .close()
                     .thenCompose(closed -> replicas.write(
-                            cluster.control(), () -> Folders.remove(replicas.disk(), directoryOf(group))))
+                            cluster.control(), () -> {
+    if (cluster.catalog().hasGivenUp(group)) {
+        ReplicaTransfer.setAside(replicas, directoryOf(group));
+    } else {
+        Folders.remove(replicas.disk(), directoryOf(group));
+    }
+}))
                     .exceptionally(failure -> {
                         cluster.log()
                                 .warn("JetStream: cannot remove " + directoryOf(group)

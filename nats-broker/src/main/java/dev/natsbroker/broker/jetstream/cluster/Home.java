@@ -75,6 +75,11 @@ abstract sealed class Home permits LocalHome, GroupHome {
         return unseen != null && unseen.isEmpty();
     }
 
+    /** Whether streams must neither run nor arrive here yet. They may leave. */
+    boolean isOnHold() {
+        return false;
+    }
+
     /** Whether this is the place that a site names. */
     abstract boolean holds(Site site);
 

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** This server's membership in one group: opens the replica until that succeeds, and closes it. Owned by the control lane. */
@@ -26,8 +27,8 @@ final class Seat {
 
     private final ClusterContext cluster;
     private final StoreIdentity identity;
-    private final GroupRecord group;
-    private final Replica replica;
+    private volatile GroupRecord group;
+    private volatile Replica replica;
     private CompletableFuture<Void> opening = CompletableFuture.completedFuture(null);
     private volatile boolean isOpen;
     private boolean isClosed;
@@ -54,23 +55,52 @@ final class Seat {
         return replica.leaderSince();
     }
 
+    boolean isOpen() {
+        return isOpen;
+    }
+
+    /** Whether the group continues another one, and has not admitted a majority of its servers yet. Thread-safe. */
+    boolean lacksMembers() {
+        return group.continuation() != null && status().log().voters().size() <= group.servers().size() / 2;
+    }
+
+    /** Opens the replica when the one that it continues is closed. */
+    void openAfter(CompletableFuture<?> earlierClosed) {
+        opening = cluster.onControl(earlierClosed.exceptionally(failure -> null)).thenCompose(closed -> tryToOpen());
+    }
+
+    /** Closes the replica, and opens another one in its place: the meta group has a new epoch. */
+    void replace(GroupRecord nextGroup, Supplier<Replica> next) {
+        isOpen = false;
+        openAfter(cluster.onControl(opening.thenCompose(done -> replica.close())).whenComplete((closed, failure) -> {
+            isOpen = false;
+            group = nextGroup;
+            replica = next.get();
+        }));
+    }
+
     void open() {
-        if (!isClosed) {
-            opening = cluster.replicas()
-                    .write(cluster.control(), this::openFiles)
-                    .exceptionally(failure -> {
-                        cluster.log()
-                                .error("JetStream: cannot open this server's replica of group " + status().group()
-                                        + ", which is tried again; check the disk and its free space: "
-                                        + Attempts.causeOf(failure));
-                        cluster.pace().after(RETRY, cluster.control(), this::open);
-                        return null;
-                    });
-        }
+        opening = tryToOpen();
+    }
+
+    private CompletableFuture<Void> tryToOpen() {
+        return cluster.replicas().write(cluster.control(), this::openFiles).exceptionally(failure -> {
+            cluster.log()
+                    .error("JetStream: cannot open this server's replica of group " + status().group()
+                            + ", which is tried again; check the disk and its free space: "
+                            + Attempts.causeOf(failure));
+            cluster.pace().after(RETRY, cluster.control(), () -> {
+                if (!isClosed) {
+                    opening = opening.thenCompose(done -> tryToOpen());
+                }
+            });
+            return null;
+        });
     }
 
     private void openFiles() throws IOException {
         if (!isOpen) {
+ new Predecessor(cluster, identity, group).takeOver();
             replica.open(group.founders(), identity.isFounding(group), group.firstLeader());
             isOpen = true;
         }

@@ -4,9 +4,11 @@ import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.jetstream.meta.GroupRecord;
 import dev.natsbroker.broker.jetstream.peer.Charter;
+import dev.natsbroker.broker.jetstream.peer.MetaEpoch;
 import dev.natsbroker.broker.jetstream.replica.RecordFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
@@ -28,9 +30,10 @@ final class StoreIdentity {
      * @param charter the cluster, once there is one
      * @param groups the groups in which it has taken part: if the log of one is missing, it was lost
      * @param isExtension whether it has joined the cluster of its hub, as a leaf node
+     * @param epoch that of its meta group; null for the first
      */
     private record Contents(
-            String server, String store, @Nullable Charter charter, Set<Long> groups, boolean isExtension) {}
+            String server, String store, @Nullable Charter charter, Set<Long> groups, boolean isExtension, @Nullable MetaEpoch epoch) {}
 
     private final RecordFile<Contents> file;
     /** Groups are opened side by side, and each is added to the one file. */
@@ -53,7 +56,7 @@ final class StoreIdentity {
                     + "', or start with an empty store_dir");
         }
         if (found == null || !found.server.equals(server)) {
-            found = new Contents(server, Long.toHexString(random.nextLong()), null, Set.of(), false);
+            found = new Contents(server, Long.toHexString(random.nextLong()), null, Set.of(), false, null);
             file.write(found);
         }
         return new StoreIdentity(file, found);
@@ -73,7 +76,19 @@ final class StoreIdentity {
     }
 
     void join(Charter charter, boolean asExtension) throws IOException {
-        change(old -> new Contents(old.server, old.store, charter, old.groups, asExtension));
+        change(old -> new Contents(old.server, old.store, charter, old.groups, asExtension, old.epoch));
+    }
+
+    MetaEpoch epoch() {
+        return Objects.requireNonNullElse(contents.epoch, MetaEpoch.FIRST);
+    }
+
+    void enter(MetaEpoch epoch) throws IOException {
+        change(old -> new Contents(old.server, old.store, old.charter, old.groups, old.isExtension, epoch));
+    }
+
+    boolean hasTakenPart(GroupRecord group) {
+        return contents.groups.contains(group.id());
     }
 
     /** Whether this very store is among the founders of a group, and has never promised anything there. */
@@ -85,7 +100,7 @@ final class StoreIdentity {
         change(old -> {
             Set<Long> groups = new TreeSet<>(old.groups);
             groups.add(group.id());
-            return new Contents(old.server, old.store, old.charter, groups, old.isExtension);
+            return new Contents(old.server, old.store, old.charter, groups, old.isExtension, old.epoch);
         });
     }
 

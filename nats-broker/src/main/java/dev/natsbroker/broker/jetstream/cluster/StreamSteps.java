@@ -60,6 +60,9 @@ final class StreamSteps {
                 if (number == 0) {
                     return adoption.next(copy, stream);
                 }
+                if (catalog.hasLost(number)) {
+                    return adoption.afterRescue(home, copy, stream);
+                }
                 if (number <= catalog.revision()
                         && (stream == null || stream.sites().stream().noneMatch(site -> site.copy() == number))) {
                     return cluster.onControl(home.drop(catalog.revision(), number, copy, true))
@@ -92,6 +95,9 @@ final class StreamSteps {
         }
         if (account == null || stream.frozenAt() != 0) {
             return null;
+        }
+        if (entry == null && (held.home().isOnHold() || catalog.revision() < cluster.roster().rescuedAt())) {
+            return null; // in the second case, this copy may be one that the cluster has given up
         }
         if (entry == null) {
             // An older stream of this name may still run in another home.

@@ -66,6 +66,16 @@ public record ClusterAdvisory(String subject, String type, Map<String, Object> f
                 .with("cluster", cluster);
     }
 
+    /** A server has lowered the quorum of the meta group. */
+    public static ClusterAdvisory metaRescue(ServerNames server, int before, int quorum, String cluster) {
+        return of("SERVER.META_RESCUE", "meta_rescue")
+                .with("server", server.name())
+                .with("server_id", server.id())
+                .with("prev_quorum", before)
+                .with("new_quorum", quorum)
+                .with("cluster", cluster);
+    }
+
     /** The same for the system account, which has to be told whose stream it is. */
     public ClusterAdvisory ofAccount(String account) {
         ClusterAdvisory named = new ClusterAdvisory(subject, type, new LinkedHashMap<>()).with("account", account);

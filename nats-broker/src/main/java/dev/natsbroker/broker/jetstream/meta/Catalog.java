@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ public final class Catalog {
     private final Map<Long, GroupRecord> groups = new ConcurrentSkipListMap<>();
     private final Map<String, Map<String, Entry>> accounts = new ConcurrentHashMap<>();
     private final Loads loads = new Loads();
+    private volatile List<Rescue> rescues = List.of();
     private volatile long revision;
 
     /** The number of changes so far. */
@@ -46,6 +48,26 @@ public final class Catalog {
     /** The groups by their ids. */
     public Map<Long, GroupRecord> groups() {
         return Collections.unmodifiableMap(groups);
+    }
+
+    /** The rescues, oldest first. */
+    public List<Rescue> rescues() {
+        return rescues;
+    }
+
+    /** The revision of the last rescue; 0 if there was none. */
+    public long rescuedAt() {
+        return rescues.stream().mapToLong(Rescue::revision).max().orElse(0);
+    }
+
+    /** Whether a rescue of the meta group has lost the revision that has made the copy or the group with this number. */
+    public boolean hasLost(long number) {
+        return rescues.stream().anyMatch(rescue -> rescue.before() < number && number < rescue.revision());
+    }
+
+    /** Whether a group has ended by a rescue, so that its replicas may hold what no other has. */
+    public boolean hasGivenUp(long group) {
+        return hasLost(group) || rescues.stream().anyMatch(rescue -> rescue.group() == group);
     }
 
     /** The name of the cluster that a site lies in. */
@@ -116,6 +138,12 @@ public final class Catalog {
     }
 
     void apply(CatalogChange change) {
+        if (change.isWhole()) {
+            servers.keySet().retainAll(change.servers().stream().map(ServerRecord::name).toList());
+            rescues = List.copyOf(change.rescues());
+        } else if (!change.rescues().isEmpty()) {
+            rescues = Stream.concat(rescues.stream(), change.rescues().stream()).distinct().toList();
+        }
         change.servers().forEach(server -> servers.put(server.name(), server));
         change.groups().forEach(group -> groups.put(group.id(), group));
         change.removedGroups().forEach(groups::remove);
@@ -139,7 +167,7 @@ public final class Catalog {
     /** The step from nothing to this. */
     CatalogChange snapshot() {
         return new CatalogChange(
-                revision, List.copyOf(servers.values()), List.copyOf(groups.values()), streams(), List.of(), List.of());
+                revision, List.copyOf(servers.values()), List.copyOf(groups.values()), streams(), List.of(), List.of(), rescues);
     }
 
     /** The step from this to a later snapshot. */
@@ -152,12 +180,10 @@ public final class Catalog {
                 snapshot.groups(),
                 snapshot.streams(),
                 groups.values().stream()
-                        .filter(group -> !snapshot.groups().contains(group))
-                        .map(GroupRecord::id)
+                        .map(GroupRecord::id).filter(id -> snapshot.groups().stream().noneMatch(group -> group.id() == id))
                         .toList(),
                 streams().stream()
                         .map(StreamRecord::key)
-                        .filter(key -> !staying.contains(key))
-                        .toList());
+                        .filter(key -> !staying.contains(key)).toList(), snapshot.rescues());
     }
 }

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.meta;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * One step of the catalog, as the meta group logs it; its checkpoint is the step from nothing to everything. Filled by who decides it.
@@ -12,6 +13,7 @@ import java.util.List;
  * @param streams new and changed streams
  * @param removedGroups the ids of groups that end
  * @param removedStreams streams that are deleted
+ * @param rescues new rescues
  */
 public record CatalogChange(
         long revision,
@@ -19,7 +21,17 @@ public record CatalogChange(
         List<GroupRecord> groups,
         List<StreamRecord> streams,
         List<Long> removedGroups,
-        List<StreamKey> removedStreams) {
+        List<StreamKey> removedStreams, List<Rescue> rescues) {
+
+    /** Version 0.2.0 has written no rescues. */
+    public CatalogChange {
+        rescues = Objects.requireNonNullElse(rescues, List.of());
+    }
+
+    /** Whether it names all that the catalog has: after a rescue of the meta group, servers may have catalogs that differ. */
+    boolean isWhole() {
+        return rescues.stream().anyMatch(rescue -> rescue.group() == MetaGroup.ID);
+    }
 
     static CatalogChange empty(long revision) {
         return new CatalogChange(
@@ -28,6 +40,6 @@ public record CatalogChange(
                 new ArrayList<>(),
                 new ArrayList<>(),
                 new ArrayList<>(),
-                new ArrayList<>());
+                new ArrayList<>(), new ArrayList<>());
     }
 }

@@ -1,7 +1,9 @@
 package dev.natsbroker.broker.jetstream.meta;
 
+import dev.natsbroker.broker.jetstream.peer.Continuation;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A group in the catalog. Its servers never change: a stream that needs others moves to another group.
@@ -9,8 +11,14 @@ import java.util.Set;
  * @param id the revision of the catalog that has made it
  * @param founders the names of its servers, with the ids that their stores had then
  * @param firstLeader the server that leads it at first
+ * @param continuation how it continues a group that has lost its majority; null if it has begun empty
  */
-public record GroupRecord(long id, Map<String, String> founders, String firstLeader) {
+public record GroupRecord(long id, Map<String, String> founders, String firstLeader, @Nullable Continuation continuation) {
+
+    /** A group that begins empty. */
+    public GroupRecord(long id, Map<String, String> founders, String firstLeader) {
+        this(id, founders, firstLeader, null);
+    }
 
     /** The names of its servers. */
     public Set<String> servers() {

@@ -2,11 +2,13 @@ package dev.natsbroker.broker.jetstream.meta;
 
 import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Codec;
+import dev.natsbroker.broker.jetstream.peer.MetaEpoch;
 import dev.natsbroker.broker.jetstream.replica.Manifest;
 import dev.natsbroker.broker.jetstream.replica.ReplicaState;
 import dev.natsbroker.broker.jetstream.replica.Term;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -18,6 +20,9 @@ public final class MetaGroup implements ReplicaState {
 
     /** Stands for the meta group among the ids of groups. */
     public static final long ID = -1;
+
+    /** More than the servers that were given up can have decided unseen. */
+    private static final long SKIPPED_REVISIONS = 1_000_000_000;
 
     /** Is notified on the control lane. */
     public interface Listener {
@@ -33,6 +38,7 @@ public final class MetaGroup implements ReplicaState {
     private final Executor control;
     private final Listener listener;
     private volatile @Nullable Term term;
+    private long lossyEpoch;
     private CompletableFuture<?> lastDecision = CompletableFuture.completedFuture(null);
 
     /** The group that keeps {@code catalog}. */
@@ -40,6 +46,11 @@ public final class MetaGroup implements ReplicaState {
         this.catalog = catalog;
         this.control = control;
         this.listener = listener;
+    }
+
+    /** The log that follows is that of this epoch. */
+    public void enter(MetaEpoch epoch) {
+        lossyEpoch = epoch.lastLossy();
     }
 
     /** The term in which this server leads, or null; any thread may ask. */
@@ -69,8 +80,28 @@ public final class MetaGroup implements ReplicaState {
         if (present == null) {
             return Attempts.unavailable();
         }
+        if (lacksRescue()) {
+            return propose(present, rescue()).thenCompose(revision -> commit(decision));
+        }
         CatalogChange change = CatalogChange.empty(catalog.revision() + 1);
         decision.accept(change);
+        return propose(present, change);
+    }
+
+    private boolean lacksRescue() {
+        return lossyEpoch != 0 && catalog.rescues().stream().noneMatch(rescue -> rescue.epoch() == lossyEpoch);
+    }
+
+    /** The first change of an epoch that may have lost some: its revision is beyond all fences and numbers that those have left on any disk. */
+    private CatalogChange rescue() {
+        CatalogChange all = catalog.snapshot();
+        long revision = all.revision() + SKIPPED_REVISIONS;
+        List<Rescue> rescues = new ArrayList<>(all.rescues());
+        rescues.add(new Rescue(ID, lossyEpoch, all.revision(), revision));
+        return new CatalogChange(revision, all.servers(), all.groups(), all.streams(), List.of(), List.of(), rescues);
+    }
+
+    private CompletableFuture<Long> propose(Term present, CatalogChange change) {
         byte[] block = Codec.encode(change);
         CatalogChange asOthersReadIt = read(ByteBuffer.wrap(block));
         return present.propose(block).thenApply(mark -> {
@@ -86,8 +117,9 @@ public final class MetaGroup implements ReplicaState {
     /** A replica that is loaded again repeats what the catalog has. */
     private void take(CatalogChange change) {
         if (change.revision() > catalog.revision()) {
-            catalog.apply(change);
-            listener.changed(change);
+            CatalogChange step = change.isWhole() ? catalog.stepTo(change) : change;
+catalog.apply(step);
+            listener.changed(step);
         }
     }
 
@@ -108,6 +140,7 @@ public final class MetaGroup implements ReplicaState {
     @Override
     public void lead(Term begun) {
         term = begun;
+ if (lacksRescue()) { decide(change -> {}); }
         listener.roleChanged();
     }
 

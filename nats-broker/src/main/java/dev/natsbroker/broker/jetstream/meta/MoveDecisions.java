@@ -1,12 +1,10 @@
 package dev.natsbroker.broker.jetstream.meta;
 
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
-import dev.natsbroker.broker.jetstream.model.Placement;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -59,11 +57,7 @@ public final class MoveDecisions {
     public CompletableFuture<Long> offServer(StreamKey key, String server, List<String> tags) {
         return begin(
                 key,
-                stream -> meta.placerAnywhere(
-                        stream,
-                        demanding(stream.config(), tags),
-                        meta.clusterOf(stream),
-                        withThoseLeft(Set.of(server), stream)));
+                stream -> meta.placerWithTags(stream, tags, withThoseLeft(Set.of(server), stream)));
     }
 
     private CompletableFuture<Long> begin(StreamKey key, Function<StreamRecord, Placer> placerOf) {
@@ -144,15 +138,6 @@ public final class MoveDecisions {
         Site empty =
                 new Site(change.revision(), move.target().group(), move.target().servers());
         change.streams().add(stream.moving(new Move(empty, 0, move.since(), move.origin())));
-    }
-
-    private static StreamConfig demanding(StreamConfig config, List<String> demands) {
-        Placement own = Objects.requireNonNullElse(config.placement(), new Placement("", List.of(), ""));
-        List<String> tags = new ArrayList<>(own.tags());
-        tags.addAll(demands);
-        return config.toBuilder()
-                .placement(new Placement(own.cluster(), tags, ""))
-                .build();
     }
 
     /** The target has all that it can have at this stage: a running stream is frozen, a frozen one continues at the target. */

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.meta;
 
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.Placement;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.peer.Roster;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the site for one stream: first its servers, then one of the few groups that these have together. Used once, on the control lane. */
@@ -45,7 +47,7 @@ final class Placer {
         this.wish = wish;
         this.loads = catalog.loadsWithout(new StreamKey(account, config.name()));
         this.placement = Objects.requireNonNullElse(config.placement(), new Placement("", List.of(), ""));
-        this.uniqueTag = uniqueTag == null || placement.tags().stream().anyMatch(tag -> begins(tag, uniqueTag))
+        this.uniqueTag = uniqueTag == null || Stream.concat(placement.tags().stream(), wish.tags().stream()).anyMatch(tag -> begins(tag, uniqueTag))
                 ? null
                 : uniqueTag;
     }
@@ -134,6 +136,7 @@ final class Placer {
                         || placement.cluster().equals(server.profile().cluster()))
                 && holds(!server.profile().hasTag(EXCLUDED), "exclude tag set")
                 && placement.tags().stream().allMatch(tag -> matches(server.profile(), tag))
+                && (wish.keep().contains(server.name()) || wish.tags().stream().allMatch(tag -> matches(server.profile(), tag)))
                 && holds(loads.hasSpace(server, config), "insufficient storage");
     }
 

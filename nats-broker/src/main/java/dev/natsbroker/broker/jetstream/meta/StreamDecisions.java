@@ -109,7 +109,11 @@ public final class StreamDecisions {
     /** Takes a stream into the catalog where it is, unless another one has its name or its subjects. */
     public CompletableFuture<Long> adopt(Foundling found) {
         return meta.group().decide(change -> {
-            if (catalog.find(new StreamKey(found.account, found.config.name())) != null) {
+            StreamRecord known = catalog.find(new StreamKey(found.account, found.config.name()));
+            if (known != null && known.created().equals(found.created) && known.site().servers().equals(List.of(found.server))) {
+                return; // the answer to an earlier request was lost
+            }
+            if (known != null) {
                 throw JetStreamError.STREAM_NAME_EXIST_RESTORE_FAILED.toException();
             }
             if (!catalog.overlapping(found.account, found.config.subjects()).isEmpty()) {

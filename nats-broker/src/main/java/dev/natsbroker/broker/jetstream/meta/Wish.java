@@ -10,5 +10,15 @@ import java.util.Set;
  * @param triesOthers whether other clusters are tried after it
  * @param keep servers that hold it already and are taken first, in this order
  * @param avoid servers that must not hold it
+ * @param tags what servers must have that do not hold it yet
  */
-record Wish(String cluster, boolean triesOthers, List<String> keep, Set<String> avoid) {}
+record Wish(String cluster, boolean triesOthers, List<String> keep, Set<String> avoid, List<String> tags) {
+
+    Wish(String cluster, boolean triesOthers, List<String> keep, Set<String> avoid) {
+        this(cluster, triesOthers, keep, avoid, List.of());
+    }
+
+    Wish demanding(List<String> wanted) {
+        return new Wish(cluster, triesOthers, keep, avoid, wanted);
+    }
+}

@@ -1,7 +1,9 @@
 package dev.natsbroker.broker.jetstream.peer;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,10 +48,9 @@ public final class Founding {
      * @param online the servers that are heard, this one included
      */
     public @Nullable Charter consider(SortedMap<String, Heartbeat> online, Surroundings around) {
-        for (Heartbeat heartbeat : online.values()) {
-            if (heartbeat.charter() != null) {
-                return heartbeat.charter();
-            }
+        List<Charter> heard = chartersOf(online);
+        if (!heard.isEmpty()) {
+            return heard.size() == 1 ? heard.get(0) : null;
         }
         if (around.awaitsHub()) {
             return null;
@@ -68,6 +69,11 @@ public final class Founding {
         return backers.contains(self) && pace.hasPassed(isSure ? CALM : CALM_IN_DOUBT, calmSince)
                 ? found(online)
                 : null;
+    }
+
+    /** The clusters that these servers belong to. If there are several, only an operator knows the right one. */
+    public static List<Charter> chartersOf(Map<String, Heartbeat> online) {
+        return online.values().stream().map(Heartbeat::charter).filter(Objects::nonNull).distinct().toList();
     }
 
     private boolean isBackedByAll(Map<String, Heartbeat> online, Surroundings around) {

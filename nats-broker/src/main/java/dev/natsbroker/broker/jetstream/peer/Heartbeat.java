@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param clockMillis what its clock shows, since 1970; 0 if it does not tell
  * @param isExtension whether it has joined over a leaf node connection: it leaves the lead of the meta group to the hub
  * @param replicas its replicas by the names of their groups; null from version 0.2.0
+ * @param recovery what it knows of rescues and of other clusters
  */
 public record Heartbeat(
         ServerProfile profile,
@@ -27,7 +28,7 @@ public record Heartbeat(
         Presence presence,
         long clockMillis,
         boolean isExtension,
-        @Nullable Map<String, ReplicaProgress> replicas) {
+        @Nullable Map<String, ReplicaProgress> replicas, RecoveryStatus recovery) {
 
     /** Whether a server stays. */
     public enum Presence {
@@ -43,5 +44,6 @@ public record Heartbeat(
         Objects.requireNonNull(backs);
         Objects.requireNonNull(presence);
         leads = Map.copyOf(leads);
+ recovery = Objects.requireNonNullElse(recovery, RecoveryStatus.NONE); // version 0.2.0 tells none
     }
 }

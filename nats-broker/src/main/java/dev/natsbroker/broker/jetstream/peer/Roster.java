@@ -19,6 +19,8 @@ public final class Roster {
     private final Pace pace;
     private final Map<String, Heard> servers = new ConcurrentHashMap<>();
 
+    private volatile long rescuedAt;
+
     /** One that has heard nobody. */
     public Roster(Pace pace) {
         this.pace = pace;
@@ -29,6 +31,12 @@ public final class Roster {
         Heard before = servers.get(server);
         List<Usage> usage = Objects.requireNonNullElse(heartbeat.usage(), before == null ? List.of() : before.usage);
         servers.put(server, new Heard(heartbeat, usage, pace.nanoTime()));
+        rescuedAt = Math.max(rescuedAt, heartbeat.recovery().rescuedAt());
+    }
+
+    /** The latest revision of the catalog at which, as any server has said, replicas were given up. */
+    public long rescuedAt() {
+        return rescuedAt;
     }
 
     /** The latest heartbeats of the servers that are online, by their names. */

@@ -36,6 +36,11 @@ public final class RatisConsensus implements Consensus {
     }
 
     @Override
+    public boolean continueLog(Membership earlier, Membership next, Role role) throws IOException {
+        return new LogContinuation(host.disk(), host.name(), host.tuning().segmentBytes()).copy(earlier, next, role);
+    }
+
+    @Override
     public void close() {
         // Each replica has ended its own threads.
     }

@@ -8,16 +8,16 @@ import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.Folders;
 import io.nats.client.impl.Headers;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Servers that come together with different pasts. */
 @Tag("full")
@@ -102,28 +102,91 @@ class JoiningServersTest {
 
     /** The steps of "A lost majority" in the manual. */
     @Test
-    void shouldFoundANewClusterFromTheLastServer() throws IOException {
-        startAll("S1", "S2");
-        ClusterClient before = cluster.connect("S1");
-        before.create("s", 2, "");
-        before.publish("s", 1, 3);
-        before.makeLeader("s", "S1");
+    void shouldContinueFromTheLastServer() {
+        startAll("S1", "S2", "S3");
+        ClusterClient app = cluster.connect("S1");
+        ClusterClient system = cluster.connect("S1", "sys");
+        app.create("s", 3, "");
+        app.publish("s", 1, 3);
+        app.makeLeader("s", "S1");
         cluster.stop("S2");
-        cluster.stop("S1");
+        cluster.stop("S3");
 
-        Path store = cluster.storeOf("S1").resolve("jetstream");
-        Path rescued = Files.createDirectories(store.resolve("accounts/rescued/streams"));
-        for (Path file : Folders.files(Disk.system(), store.resolve("cluster"))) {
-            if (file.endsWith("stream.meta")) {
-                Files.move(file.getParent(), rescued.resolve(file.getParent().getFileName()));
-            }
+        cluster.await("the lower quorum", () -> system.api("META.RESCUE", "{'quorum_needed':1}").path("prev_quorum").asInt(0) == 2);
+        String subject = "$BROKER.API.STREAM.RESCUE.APP.s";
+        cluster.await("a dry run", () -> system.once(subject, new Headers(), "{'dry_run':true}").has("streams"));
+        assertThat(ClusterClient.codeOf(system.once(subject, new Headers(), "{'dryrun':true}"))).isEqualTo(10025);
+        assertThat(app.once(subject, new Headers(), "").isMissingNode()).isTrue();
+        JsonNode answer = system.once(subject, new Headers(), "");
+
+        assertThat(answer.path("may_lose_messages").asBoolean(false)).as("%s", answer).isTrue();
+        assertThat(answer.at("/streams/0/last_seq").asInt(0)).isEqualTo(3);
+        app.publish("s", 4, 4);
+        startAll("S2", "S3");
+        cluster.await("three replicas", () -> app.serversOf("s").size() == 3);
+        app.makeLeader("s", "S2");
+        assertThat(app.contents("s")).isEqualTo(texts(1, 4));
+    }
+
+    @Test
+    void shouldRecoverAClusterOfTwoFromAnEmptyDisk() throws IOException {
+        startAll("S1", "S2");
+        ClusterClient app = cluster.connect("S1");
+        app.create("s", 2, "");
+        app.publish("s", 1, 3);
+        cluster.stop("S2");
+        Folders.remove(Disk.system(), cluster.storeOf("S2"));
+
+        startAll("S2");
+
+        app.publish("s", 4, 4);
+        app.makeLeader("s", "S2");
+        assertThat(app.contents("s")).isEqualTo(texts(1, 4));
+    }
+
+    @Test
+    void shouldTakeBackAServerThatWasAwayWhileAStreamWasScaledDown() {
+        startAll("S1", "S2", "S3");
+        ClusterClient app = cluster.connect("S1");
+        String placement = "'placement':{'tags':['!is:S1']}";
+        for (String stream : List.of("s", "second", "third")) { // two groups, so that the third shares that of the first
+            app.create(stream, 2, placement);
+            app.publish(stream, 1, 3);
         }
-        Folders.remove(Disk.system(), store.resolve("cluster"));
-        startAll("S1", "S3");
+        cluster.stop("S3");
 
-        ClusterClient app = cluster.connect("S3");
-        cluster.await("two replicas", () -> app.serversOf("s").equals(Set.of("S1", "S3")));
-        assertThat(app.contents("s")).isEqualTo(texts(1, 3));
+        app.update("s", 1, placement);
+        app.publish("s", 4, 4);
+        startAll("S3");
+
+        assertThat(app.serversOf("s")).containsExactly("S2");
+        app.publish("third", 4, 4);
+        app.makeLeader("third", "S3");
+        assertThat(app.contents("third")).isEqualTo(texts(1, 4));
+    }
+
+    @Test
+    void shouldRefuseRequestsWhileGatewaysJoinTwoClustersWithData() {
+        startAll("S3", "S4");
+        cluster.names().forEach(cluster::stop);
+        startAll("S1", "S2");
+        cluster.names().forEach(cluster::stop);
+
+        NatsBroker first = cluster.start("S1", joined("east", null, ""));
+        String remotes = "{name: east, url: \"nats://127.0.0.1:" + first.view().servers().gatewayAddress().getPort() + "\"}";
+        cluster.start("S2", joined("east", first, ""));
+        cluster.start("S4", joined("west", cluster.start("S3", joined("west", null, remotes)), remotes));
+
+        for (String server : cluster.names()) {
+            cluster.await(server + " is unwell", () -> cluster.page(server, "/healthz").path("error").asString("").contains("another JetStream cluster"));
+        }
+        ClusterClient app = cluster.connect("S1");
+        cluster.await("the refusal", () -> app.once("$JS.API.STREAM.NAMES", new Headers(), "").toString().contains("another JetStream cluster"));
+    }
+
+    private static String joined(String name, @Nullable NatsBroker seed, String remotes) {
+        return "cluster { name: %1$s, listen: \"127.0.0.1:-1\", routes: [%2$s] }\ngateway { name: %1$s, listen: \"127.0.0.1:-1\", gateways: [%3$s] }"
+                .formatted(name, seed == null ? "" : "\"" + seed.clusterUri() + '"', remotes);
     }
 
     @Test

@@ -133,6 +133,7 @@ class LostServersTest {
         assertThat(codeOf(system.api("SERVER.REMOVE", "{'peer':'S9'}"))).isEqualTo(10044);
 
         system.api("SERVER.REMOVE", "{'peer':'S3'}");
+        cluster.await("a shorter list", () -> app.serversOf("s").equals(Set.of("S1", "S2")));
         cluster.start("S4");
 
         cluster.await("the move", () -> app.serversOf("s").equals(Set.of("S1", "S2", "S4")));

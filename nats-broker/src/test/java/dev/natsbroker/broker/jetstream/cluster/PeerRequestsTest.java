@@ -131,6 +131,19 @@ class PeerRequestsTest {
                 .isEqualTo(10059);
     }
 
+    /** As with nats-server, one server is replaced, and only the new one needs the tags. */
+    @Test
+    void shouldMoveAStreamByTagsAlone() {
+        app.create("tagged", 2, "'placement':{'tags':['!zone:c']}");
+        app.update("tagged", 2, "");
+        app.publish("tagged", 1, 2);
+
+        system.ok("ACCOUNT.STREAM.MOVE.APP.tagged", "{'tags':['is:S4']}");
+
+        cluster.await("the move", () -> app.serversOf("tagged").contains("S4"));
+        assertThat(app.contents("tagged")).isEqualTo(texts(1, 2));
+    }
+
     /** A move that waits for a server cannot end before it is cancelled. */
     @Test
     void shouldCancelAMoveForTheSystemAccount() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.Pace;
+import dev.natsbroker.broker.jetstream.peer.RecoveryStatus;
 import dev.natsbroker.broker.jetstream.peer.Roster;
 import dev.natsbroker.broker.jetstream.peer.ServerProfile;
 import java.time.Duration;
@@ -39,8 +40,7 @@ class PlacerTest {
                         null,
                         isOnline ? Heartbeat.Presence.STAYING : Heartbeat.Presence.GONE,
                         0,
-                        false,
-                        Map.of()));
+                        false, Map.of(), RecoveryStatus.NONE));
     }
 
     private List<String> place(int replicas, long bytes, @Nullable String uniqueTag) {

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.simulation;
 
 import dev.natsbroker.broker.replication.CommittedBlocks;
+import dev.natsbroker.broker.replication.Consensus;
 import dev.natsbroker.broker.replication.ForgottenException;
 import dev.natsbroker.broker.replication.GroupStatus;
 import dev.natsbroker.broker.replication.LogMark;
@@ -41,6 +42,9 @@ final class AdversarialGroup {
     private final Deque<byte[]> proposed = new ArrayDeque<>();
     private final Map<String, Stored> disks = new HashMap<>();
     private final Map<String, Member> members = new TreeMap<>();
+    /** Those that have lost their logs: they count among the voters, but do not vote before a leader has admitted them. */
+    private final Set<String> unadmitted = new TreeSet<>();
+
     private @Nullable Member leader;
     private long term;
     private long committedAt;
@@ -51,14 +55,32 @@ final class AdversarialGroup {
         tick();
     }
 
-    ReplicatedLog open(SimulatedServer server, ReplicatedLog.Listener listener) {
+    ReplicatedLog open(SimulatedServer server, Set<String> founders, ReplicatedLog.Listener listener) {
         Member member = new Member(server, listener, disks.computeIfAbsent(server.name, name -> new Stored()));
+        member.admitted = founders;
         members.put(server.name, member);
         return member;
     }
 
     void wipe(String server) {
         disks.remove(server);
+        unadmitted.add(server);
+    }
+
+    /** See {@link Consensus#continueLog}; this group has no voters before. A newcomer gets the entries from the leader. */
+    void continueFrom(AdversarialGroup earlier, String server, Consensus.Role role) {
+        boolean isVoter = earlier.voters.contains(server) && !earlier.unadmitted.contains(server);
+        if (role == Consensus.Role.SOLE_MEMBER || role == Consensus.Role.SOLE_MEMBER_IF_VOTER && isVoter) {
+            Stored stored = earlier.disks.get(server);
+            committed.clear();
+            committed.addAll(earlier.committed.subList(0, (int) stored.last + 1));
+            term = earlier.term + 1;
+            voters.add(server);
+            unadmitted.remove(server);
+            disks.put(server, new Stored());
+            disks.get(server).forgotten = stored.forgotten;
+            disks.get(server).last = stored.last;
+        }
     }
 
     private void tick() {
@@ -93,7 +115,7 @@ final class AdversarialGroup {
 
     private List<Member> quorumOf(Member member) {
         return members.values().stream()
-                .filter(other -> voters.contains(other.server.name) && reaches(member, other))
+                .filter(other -> voters.contains(other.server.name) && !unadmitted.contains(other.server.name) && reaches(member, other))
                 .toList();
     }
 
@@ -167,8 +189,14 @@ final class AdversarialGroup {
         if (leader == null || member.believesItLeads || member.server.isLagging || !reaches(leader, member)) {
             return;
         }
-        voters.addAll(leader.admitted);
+        if (leader.admitted.contains(member.server.name) && hasQuorum(leader)) {
+            voters.add(member.server.name);
+            unadmitted.remove(member.server.name);
+        }
         voters.removeAll(leader.removed);
+        if (unadmitted.contains(member.server.name)) {
+            return;
+        }
         if (member.stored.last < leader.stored.forgotten) {
             member.askForCheckpoint(leader.stored.forgotten);
         } else if (member.known < last()) {
@@ -283,10 +311,10 @@ final class AdversarialGroup {
                     term,
                     leader != null && reaches(this, leader) ? leader.server.name : null,
                     known,
-                    stored.last < 0 ? Set.of() : Set.copyOf(voters), // a member learns them from its log
+                    stored.last < 0 || unadmitted.contains(server.name) ? Set.of() : Set.copyOf(voters), // a member learns them from its log
                     followers,
                     null,
-                    GroupStatus.Stored.NOTHING);
+                    new GroupStatus.Stored(stored.forgotten + 1, new LogMark(0, stored.last), 0, ""));
         }
 
         @Override

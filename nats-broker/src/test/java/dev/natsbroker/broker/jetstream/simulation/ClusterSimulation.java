@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import tools.jackson.databind.JsonNode;
@@ -36,9 +37,14 @@ final class ClusterSimulation {
     private final boolean damagesAll;
 
     ClusterSimulation(long seed) {
+        this(seed, List.of(3, 3, 4, 5));
+    }
+
+    /** With one of these numbers of servers. */
+    ClusterSimulation(long seed, List<Integer> sizes) {
         this.world = new World(seed);
         this.client = new SimulatedClient(world);
-        this.size = world.any(List.of(3, 3, 4, 5));
+        this.size = world.any(sizes);
         this.hasBadDisk = world.random.nextBoolean();
         this.damagesAll = hasBadDisk && seed % 2 == 0;
     }
@@ -106,11 +112,15 @@ final class ClusterSimulation {
         Consensus consensus = new Consensus() {
             @Override
             public ReplicatedLog open(Membership membership, ReplicatedLog.Listener listener) {
-                return groups.computeIfAbsent(
-                                membership.group(),
-                                group -> new AdversarialGroup(
-                                        world, membership.founders().keySet()))
-                        .open(server, listener);
+                return groupOf(membership).open(server, membership.founders().keySet(), listener);
+            }
+
+            @Override
+            public boolean continueLog(Membership earlier, Membership next, Role role) {
+                if (server.isAlive()) {
+                    groupOf(next).continueFrom(groupOf(earlier), name, role);
+                }
+                return true;
             }
 
             @Override
@@ -121,6 +131,13 @@ final class ClusterSimulation {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** One that continues another group has founders without stores, who do not vote. */
+    private AdversarialGroup groupOf(Consensus.Membership membership) {
+        return groups.computeIfAbsent(
+                membership.group(),
+                group -> new AdversarialGroup(world, membership.founders().containsValue("") ? Set.of() : membership.founders().keySet()));
     }
 
     private void disturb(SimulatedServer server, Ledger ledger) {

@@ -36,7 +36,7 @@ class PipelinedGetTest {
             client.ask(GET, List.of(), request, answers::add);
         }
 
-        for (int millis = 0; millis < 400; millis++) {
+        for (int millis = 0; millis < 800; millis++) {
             client.ask("s", List.of(), "more", ack -> {});
             world.runFor(Duration.ofMillis(1));
         }

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.jetstream.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.config.LimitOptions;
@@ -50,6 +52,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -249,6 +252,13 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         CompletableFuture<ClusterFigures> figures = node.figures();
         world.runUntil(Duration.ofSeconds(10), figures::isDone);
         return figures.getNow(ClusterFigures.UNFOUNDED);
+    }
+
+    /** Does something on the control lane, and waits for its result. */
+    <T> T ask(Function<ClusterNode, CompletableFuture<T>> work) {
+        CompletableFuture<T> result = control.ask(() -> work.apply(node)).thenCompose(begun -> begun);
+        assertThat(world.runUntil(Duration.ofMinutes(1), result::isDone)).isTrue();
+        return result.join();
     }
 
     boolean listensTo(String subject) {

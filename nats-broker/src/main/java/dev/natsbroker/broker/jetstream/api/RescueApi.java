@@ -1,0 +1,73 @@
+package dev.natsbroker.broker.jetstream.api;
+
+import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
+import dev.natsbroker.broker.jetstream.cluster.MetaRescue;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.GoJsonReader;
+import dev.natsbroker.broker.json.JsonFields;
+import dev.natsbroker.broker.json.JsonType;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The ways back from a lost majority. Only the system account may ask, because a group holds streams of all accounts. Called on the control lane. */
+record RescueApi(ClusterNode node) {
+
+    private static final String META_TYPE = "meta_rescue_response";
+    private static final String STREAM_TYPE = "dev.natsbroker.api.v1.stream_rescue_response";
+
+    /** What the requests may say. Filled by the reader. */
+    private static final class Wanted {
+        static final JsonFields<Wanted, Wanted> OF_META = JsonFields.<Wanted, Wanted>of("JSApiMetaRescueRequest")
+                .field("quorum_needed", JsonType.INT, wanted -> wanted.quorum, (wanted, value) -> wanted.quorum = value)
+                .build();
+        static final JsonFields<Wanted, Wanted> OF_STREAM = JsonFields.<Wanted, Wanted>of("StreamRescueRequest")
+                .optional("dry_run", JsonType.BOOL, wanted -> wanted.isDryRun, (wanted, value) -> wanted.isDryRun = value)
+                .build();
+
+        private long quorum;
+        private boolean isDryRun;
+    }
+
+    List<ApiEndpoint> endpoints() {
+        return List.of(
+                ApiEndpoint.of("META.RESCUE", META_TYPE, this::rescueMeta).unguarded().answeredBy(ApiEndpoint.Scope.SERVER, this::rescueMeta),
+                ApiEndpoint.of(ApiRequest.OWN_PREFIX + "STREAM.RESCUE.*.*", STREAM_TYPE, this::rescueStream)
+                        .unguarded()
+                        .answeredBy(ApiEndpoint.Scope.META, this::rescueStream));
+    }
+
+    /** Every server answers, so that a refusal names its server, too. */
+    private CompletionStage<ApiResponse> rescueMeta(ApiRequest request) {
+        MetaRescue rescue = ClusterEndpoints.memberOf(node).metaRescue();
+        ApiResponse.Builder answer = ApiResponse.of(META_TYPE);
+        String quorums = "";
+        try {
+            request.requireLevel();
+            request.requireBody();
+            long quorum = request.read(Wanted.OF_META, new Wanted()).quorum;
+            quorums = "\"prev_quorum\":" + rescue.lowerQuorum(quorum) + ",\"new_quorum\":" + quorum;
+        } catch (JetStreamException e) {
+            answer.error(e.error());
+        }
+        return CompletableFuture.completedFuture(answer.member("server", rescue.server().name())
+                .member("server_id", rescue.server().id())
+                .members(quorums)
+                .build());
+    }
+
+    /** A mistyped {@code dry_run} must not be ignored, whatever the configuration says of unknown fields. */
+    private CompletionStage<ApiResponse> rescueStream(ApiRequest request) {
+        boolean isDryRun = !request.isEmpty()
+                && GoJsonReader.read(request.body(), GoJsonReader.Unknown.REFUSE, Wanted.OF_STREAM, new Wanted()).isDryRun;
+        return ClusterEndpoints.memberOf(node)
+                .streamRescue()
+                .rescue(new StreamKey(request.token(4), request.token(5)), isDryRun)
+                .thenApply(report -> ApiResponse.of(STREAM_TYPE)
+                        .member("rescued", !isDryRun)
+                        .inline(GoJson.compact(report))
+                        .build());
+    }
+}

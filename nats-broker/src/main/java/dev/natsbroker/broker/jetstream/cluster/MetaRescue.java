@@ -1,0 +1,178 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.engine.ClusterAdvisory;
+import dev.natsbroker.broker.jetstream.engine.ServerNames;
+import dev.natsbroker.broker.jetstream.meta.GroupRecord;
+import dev.natsbroker.broker.jetstream.meta.MetaGroup;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.jetstream.peer.Continuation;
+import dev.natsbroker.broker.jetstream.peer.MetaEpoch;
+import dev.natsbroker.broker.jetstream.replica.Replica;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Continues the meta group without a majority, from the best replica that is left: by itself if the other one of two voters has lost its log, and
+ * otherwise when an operator has lowered the quorum. Owned by the control lane.
+ */
+public final class MetaRescue {
+
+    /** As with nats-server. */
+    private static final Duration LOWERED_FOR = Duration.ofMinutes(5);
+
+    private final ClusterContext cluster;
+    private final StoreIdentity identity;
+    private final MetaGroup state;
+    private final Seat seat;
+    private final Runnable heartbeat;
+    /** 0 while it is not lowered. */
+    private int loweredQuorum;
+
+    private long loweredAt;
+    private boolean isExamining;
+    private boolean isClosed;
+
+    /** @param heartbeat tells the others soon of a new epoch */
+    MetaRescue(ClusterContext cluster, StoreIdentity identity, MetaGroup state, Runnable heartbeat) {
+        this.cluster = cluster;
+        this.identity = identity;
+        this.state = state;
+        this.heartbeat = heartbeat;
+        this.seat = new Seat(cluster, identity, groupOf(identity.epoch()), replicaOf(identity.epoch()));
+    }
+
+    /** This server's membership in the meta group of the present epoch. */
+    Seat seat() {
+        return seat;
+    }
+
+    private GroupRecord groupOf(MetaEpoch epoch) {
+        Continuation how = epoch.continuation();
+        return how == null
+                ? new GroupRecord(MetaGroup.ID, cluster.charter().founders(), cluster.charter().firstLeader())
+                : new GroupRecord(MetaGroup.ID, Continuation.withoutStores(Set.of(how.survivor())), how.survivor(), how);
+    }
+
+    private Replica replicaOf(MetaEpoch epoch) {
+        String name = MetaEpoch.nameOf(epoch.id());
+        state.enter(epoch);
+        return new Replica(cluster.replicas(), cluster.control(), cluster.charter().id() + '-' + name, cluster.directory().resolve(name), state);
+    }
+
+    /**
+     * Lets so many of the voters continue without the others, as soon as they are connected.
+     *
+     * @return the quorum before
+     * @throws JetStreamException 10224 if that cannot or need not be done
+     */
+    public int lowerQuorum(long quorum) {
+        ReplicaStanding own = ReplicaStanding.of(cluster.self(), identity.store(), seat);
+        int voters = own.voters().isEmpty() ? cluster.charter().founders().size() : own.voters().size();
+        int before = isLowered() ? loweredQuorum : voters / 2 + 1;
+        String obstacle = quorum < 1 || quorum > before ? "raft: rescue quorum must be between 1 and current quorum" : obstacle(own);
+        if (obstacle != null) {
+            throw JetStreamError.CLUSTER_RESCUE.toException(obstacle);
+        }
+        loweredQuorum = (int) quorum;
+        loweredAt = cluster.pace().nanoTime();
+        cluster.log()
+                .warn("JetStream: unsafe quorum rescue applied, quorum lowered " + before + " -> " + quorum + " for "
+                        + LOWERED_FOR.toMinutes() + " minutes");
+        cluster.parts()
+                .advisories()
+                .publish(null, ClusterAdvisory.metaRescue(cluster.hosting().setup().server(), before, loweredQuorum, new ClusterInfos(cluster).clusterName()));
+        return before;
+    }
+
+    /** The server that answers. */
+    public ServerNames server() {
+        return cluster.hosting().setup().server();
+    }
+
+    private @Nullable String obstacle(ReplicaStanding own) {
+        if (own.isLed() || cluster.roster().leaderOf(MetaGroup.ID) != null) {
+            return "raft: leader is known";
+        }
+        if (own.isEmpty()) {
+            return "raft: log is empty";
+        }
+        if (!own.isVoter()) {
+            return "raft: not a voting member";
+        }
+        return cluster.roster().online().keySet().stream()
+                .filter(cluster.roster()::copiesFilesOnly)
+                .findFirst()
+                .map(server -> "server '" + server + "' runs an older version: upgrade or stop it")
+                .orElse(null);
+    }
+
+    private boolean isLowered() {
+        return loweredQuorum > 0 && !cluster.pace().hasPassed(LOWERED_FOR, loweredAt);
+    }
+
+    /** Called about once a second. */
+    void review() {
+        if (cluster.roster().leaderOf(MetaGroup.ID) != null) {
+            loweredQuorum = 0;
+        } else if (!isExamining && seat.isOpen() && (isLowered() || seat.status().log().voters().size() == 2)) {
+            isExamining = true;
+            MetaEpoch epoch = identity.epoch();
+            ReplicaStanding.gather(cluster, MetaGroup.ID, cluster.roster().online().keySet())
+                    .thenAccept(standings -> consider(epoch, standings))
+                    .whenComplete((done, failure) -> isExamining = false);
+        }
+    }
+
+    /** Only the best replica acts, so that servers which see each other continue together. */
+    private void consider(MetaEpoch epoch, List<ReplicaStanding> standings) {
+        ReplicaStanding best = standings.stream().max(ReplicaStanding.BY_WORTH).orElse(null);
+        boolean isStuck = best != null
+                && best.isVoter()
+                && !best.hasMajorityAmong(standings)
+                && standings.stream().allMatch(each -> !each.isLed() && each.group().equals(best.group()));
+        if (best == null || !isStuck || !best.server().equals(cluster.self()) || !best.isLoaded() || !epoch.equals(identity.epoch())) {
+            return;
+        }
+        List<ReplicaStanding> others = standings.stream().filter(each -> !each.equals(best)).toList();
+        // A third server that votes may know of members that this one has missed.
+        boolean isLossless = best.hasAllCommitted() && others.stream().noneMatch(ReplicaStanding::isVoter);
+        List<ReplicaStanding> members = others.stream().filter(each -> best.voters().contains(each.server())).toList();
+        if (isLowered() && members.size() + 1 >= loweredQuorum
+                || isLossless && members.stream().anyMatch(ReplicaStanding::hasLostLog)) {
+            long id = cluster.hosting().setup().random().nextLong(1, Long.MAX_VALUE);
+            follow(epoch.next(id, new Continuation(epoch.id(), seat.group().founders(), best.server(), best.store(), isLossless)));
+        }
+    }
+
+    /** Goes over to an epoch if it is later than this server's. */
+    void follow(MetaEpoch epoch) {
+        Continuation how = epoch.continuation();
+        if (how == null || isClosed || !epoch.isAfter(identity.epoch())) {
+            return;
+        }
+        try {
+            identity.enter(epoch);
+        } catch (IOException e) {
+            cluster.log()
+                    .error("JetStream: cannot note in " + cluster.directory()
+                            + " that the meta group is continued, which is tried again; check the disk and its free space: " + e);
+            return;
+        }
+        cluster.log()
+                .warn("JetStream: the meta group has lost its majority, and continues from server '" + how.survivor() + "'"
+                        + (how.isLossless()
+                                ? ", which has all of it"
+                                : ". Changes of streams that it has missed are lost: check the streams, and remove the servers that are gone"));
+        loweredQuorum = 0;
+        seat.replace(groupOf(epoch), () -> replicaOf(epoch));
+        heartbeat.run();
+    }
+
+    void close() {
+        isClosed = true;
+    }
+}

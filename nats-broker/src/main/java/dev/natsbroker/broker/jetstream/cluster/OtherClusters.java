@@ -1,0 +1,77 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.meta.MetaGroup;
+import dev.natsbroker.broker.jetstream.peer.Charter;
+import dev.natsbroker.broker.jetstream.peer.Continuation;
+import dev.natsbroker.broker.jetstream.peer.Heartbeat;
+import dev.natsbroker.broker.jetstream.peer.MetaEpoch;
+import dev.natsbroker.broker.jetstream.peer.Pace;
+import dev.natsbroker.broker.jetstream.peer.Roster;
+import java.util.Collections;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The servers within reach that belong to another JetStream cluster. They get the same requests, so that this server has to refuse them, unless
+ * the others are mere strays: without a meta leader, and without a claim to a server here. Owned by the control lane.
+ */
+final class OtherClusters {
+
+    private final Roster strangers;
+
+    OtherClusters(Pace pace) {
+        this.strangers = new Roster(pace);
+    }
+
+    /** Whether the sender of a heartbeat has a catalog that cannot be joined with that of this store. */
+    static boolean isForeign(Heartbeat heartbeat, StoreIdentity identity) {
+        Charter own = identity.charter();
+        Charter other = heartbeat.charter();
+        return own != null && other != null && (!own.equals(other) || heartbeat.recovery().epoch().divergesFrom(identity.epoch()));
+    }
+
+    /** The name of a cluster for an operator. */
+    static String nameOf(@Nullable Charter charter, MetaEpoch epoch) {
+        Continuation how = epoch.continuation();
+        return Objects.requireNonNull(charter).id() + (how == null ? "" : " (continued from '" + how.survivor() + "')");
+    }
+
+    void heard(String server, Heartbeat heartbeat) {
+        strangers.heard(server, heartbeat);
+    }
+
+    /** Whether one of them has the name of one of these servers, which has then founded or joined another cluster with an empty store. */
+    boolean includesAnyOf(Supplier<Set<String>> members) {
+        Set<String> online = strangers.online().keySet();
+        return !online.isEmpty() && !Collections.disjoint(online, members.get());
+    }
+
+    /** Whether another cluster answers the requests that this server refuses. */
+    boolean answerRequests() {
+        return strangers.online().values().stream().anyMatch(other -> leadsMeta(other) && !other.recovery().refusesRequests());
+    }
+
+    private static boolean leadsMeta(Heartbeat heartbeat) {
+        return heartbeat.leads().containsKey(MetaGroup.ID);
+    }
+
+    /** Why this server must not answer requests, with what to do; null if it may. */
+    @Nullable
+    String conflict(Roster own) {
+        SortedMap<String, Heartbeat> online = strangers.online();
+        if (online.isEmpty()) {
+            return null;
+        }
+        boolean isClaimed = online.values().stream().anyMatch(other -> other.recovery().missesMembers());
+        if (!isClaimed && own.leaderOf(MetaGroup.ID) != null && online.values().stream().noneMatch(OtherClusters::leadsMeta)) {
+            return null;
+        }
+        return "JetStream refuses requests, because the servers " + online.keySet() + " have the data of another JetStream cluster than "
+                + own.online().keySet()
+                + ". Stop the side whose streams you do not need, and start it with empty store_dirs; if the rest has no majority then, send"
+                + " META.RESCUE. To keep both, disconnect them, and move the streams of one by backup and restore";
+    }
+}

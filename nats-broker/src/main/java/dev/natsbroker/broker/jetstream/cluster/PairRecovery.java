@@ -1,0 +1,71 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.meta.GroupRecord;
+import dev.natsbroker.broker.jetstream.meta.MetaContext;
+import dev.natsbroker.broker.jetstream.meta.Move;
+import dev.natsbroker.broker.jetstream.meta.RescueDecisions;
+import dev.natsbroker.broker.jetstream.peer.Continuation;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Continues groups of two from one replica, which holds all that was acknowledged: when the other one has lost its log, or is away while a stream
+ * has to leave. The new group has the same servers, and its streams run only when both vote again, so that no stream loses a message or a replica
+ * by what another one asks for. The meta leader does this; owned by the control lane.
+ */
+final class PairRecovery {
+
+    private final ClusterContext cluster;
+    private final MetaContext meta;
+    private final Set<Long> examining = new HashSet<>();
+
+    PairRecovery(ClusterContext cluster, MetaContext meta) {
+        this.cluster = cluster;
+        this.meta = meta;
+    }
+
+    /** Called about once a second. */
+    void review() {
+        if (!meta.group().isLeader()) {
+            return;
+        }
+        for (GroupRecord group : cluster.catalog().groups().values()) {
+            if (group.servers().size() == 2
+                    && cluster.roster().leaderOf(group.id()) == null
+                    && cluster.catalog().isUsed(group)
+                    && examining.add(group.id())) {
+                ReplicaStanding.gather(cluster, group.id(), group.servers())
+                        .thenCompose(standings -> consider(group, standings))
+                        .whenComplete((done, failure) -> examining.remove(group.id()));
+            }
+        }
+    }
+
+    private CompletableFuture<Void> consider(GroupRecord group, List<ReplicaStanding> standings) {
+        ReplicaStanding best = standings.stream().max(ReplicaStanding.BY_WORTH).orElse(null);
+        if (best == null || !best.hasAllCommitted() || best.isLed() || best.hasMajorityAmong(standings)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        boolean isOtherAway = standings.size() == 1;
+        if (isOtherAway ? !isAwaited(group) : standings.stream().noneMatch(ReplicaStanding::hasLostLog)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Continuation how = new Continuation(group.id(), group.founders(), best.server(), best.store(), true);
+        return new RescueDecisions(meta)
+                .continueGroup(how, group.servers())
+                .thenAccept(id -> cluster.log()
+                        .info("JetStream: group " + best.group() + " continues as " + cluster.charter().id() + '-' + id
+                                + " from server '" + best.server() + "', which has all of it: the other server "
+                                + (isOtherAway ? "is away, and a stream has to move" : "has lost its log")));
+    }
+
+    /** Whether a stream could move out of a group if that had a leader. */
+    private boolean isAwaited(GroupRecord group) {
+        return cluster.catalog().streams().stream().anyMatch(stream -> {
+            Move move = stream.move();
+            return move != null && stream.site().group() == group.id() && move.target().leaderIn(cluster.roster()) != null;
+        });
+    }
+}

@@ -1,0 +1,102 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.replication.Consensus;
+import dev.natsbroker.broker.replication.Consensus.Membership;
+import dev.natsbroker.broker.replication.Consensus.Role;
+import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.log.Base;
+import dev.natsbroker.broker.replication.log.DamagedLogException;
+import dev.natsbroker.broker.replication.log.Entry;
+import dev.natsbroker.broker.replication.log.LogDirectory;
+import dev.natsbroker.broker.replication.log.LogStore;
+import dev.natsbroker.broker.replication.log.Outline;
+import dev.natsbroker.broker.replication.log.Vote;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.UUID;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+
+/**
+ * Copies a closed log into the directory of a new group, see {@link Consensus#continueLog}. Raft has no way to change members without a majority,
+ * so this writes the entry that names the only member, in a term of its own. Waits for the device.
+ *
+ * @param server the name of this server
+ */
+record LogContinuation(Disk disk, String server, int segmentBytes) {
+
+    private static final int READ_BYTES = 1 << 20;
+
+    boolean copy(Membership earlier, Membership next, Role role) throws IOException {
+        LogDirectory source = directoryOf(earlier);
+        LogDirectory target = directoryOf(next);
+        try (LogStore from = source.open(Long.MAX_VALUE)) {
+            boolean isSole = role == Role.SOLE_MEMBER || role == Role.SOLE_MEMBER_IF_VOTER && isVoter(from, earlier);
+            target.create(Long.toHexString(UUID.randomUUID().getLeastSignificantBits()));
+            try (LogStore to = target.open(Long.MAX_VALUE)) {
+                if (from.outline().contains(earlier.checkpoint())
+                        || from.outline().base().index() > earlier.checkpoint().index()) {
+                    copyEntries(from, to);
+                } else if (isSole) { // the checkpoint came from another replica, and the log has not followed yet
+                    to.restartAfter(new Base(earlier.checkpoint(), soleMember(to, earlier.checkpoint())));
+                }
+                finish(to, from.vote().term(), isSole);
+            }
+            return true;
+        } catch (DamagedLogException e) {
+            return false;
+        }
+    }
+
+    private LogDirectory directoryOf(Membership membership) {
+        String owner = "server '" + server + "' in group '" + membership.group() + "'";
+        return new LogDirectory(disk, membership.directory(), owner, segmentBytes);
+    }
+
+    private boolean isVoter(LogStore log, Membership membership) throws IOException {
+        Map.Entry<Long, Entry> latest = log.outline().members().lastEntry();
+        if (latest == null) {
+            return log.incarnation().equals(membership.founders().get(server));
+        }
+        return RaftConfigurationProto.parseFrom(latest.getValue().data().duplicate()).getPeersList().stream()
+                .anyMatch(peer -> peer.getId().equals(peerOf(log).getId()));
+    }
+
+    private static void copyEntries(LogStore from, LogStore to) throws IOException {
+        Outline outline = from.outline();
+        if (outline.base().index() > LogMark.START.index()) {
+            to.restartAfter(outline.base());
+        }
+        while (to.durable() < outline.last().index()) {
+            from.read(to.durable() + 1, outline.last().index(), READ_BYTES).forEach(to::append);
+            syncAll(to);
+        }
+    }
+
+    private void finish(LogStore log, long knownTerm, boolean isSole) throws IOException {
+        LogMark last = log.outline().last();
+        long term = isSole ? Math.max(knownTerm, last.term()) + 1 : last.term();
+        log.vote(new Vote(term, ""));
+        if (isSole) {
+            log.append(soleMember(log, new LogMark(term, last.index() + 1)));
+            syncAll(log);
+        }
+    }
+
+    private static void syncAll(LogStore log) throws IOException {
+        while (log.durable() < log.outline().last().index()) {
+            log.sync();
+        }
+    }
+
+    private Entry soleMember(LogStore log, LogMark place) {
+        byte[] members = RaftConfigurationProto.newBuilder().addPeers(peerOf(log)).build().toByteArray();
+        return new Entry(place.term(), place.index(), Entry.MEMBERS, ByteBuffer.wrap(members));
+    }
+
+    private RaftPeerProto peerOf(LogStore log) {
+        return Peers.peerOf(Peers.idOf(server, log.incarnation())).getRaftPeerProto();
+    }
+}
