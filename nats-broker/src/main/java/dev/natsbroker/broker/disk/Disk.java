@@ -61,6 +61,15 @@ public interface Disk {
     /** Renames atomically, replacing a file of the new name. */
     void move(Path from, Path to) throws IOException;
 
+    /**
+     * Gives the file {@code existing} the further name {@code path}: a hard link. Both show the same bytes from then on.
+     *
+     * @return false if the file system does not offer that; nothing has changed then
+     */
+    default boolean link(Path existing, Path path) throws IOException {
+        return false;
+    }
+
     /** Deletes a file or an empty directory; fine if there is none. */
     void delete(Path path) throws IOException;
 

@@ -166,6 +166,17 @@ final class SystemDisk implements Disk {
         }
     }
 
+    /** The JDK does not tell a file system without links from other failures: the copy that follows finds those again. */
+    @Override
+    public boolean link(Path existing, Path path) {
+        try {
+            Files.createLink(path, existing);
+            return true;
+        } catch (UnsupportedOperationException | IOException e) {
+            return false;
+        }
+    }
+
     @Override
     public void delete(Path path) throws IOException {
         Files.deleteIfExists(path);

@@ -298,10 +298,30 @@ public final class SimulatedDisk implements Disk {
             requireDirectory(to.getParent());
             SimulatedFile replaced = names.get(to);
             names.move(from, to);
-            usedBytes -= replaced == null || replaced == file ? 0 : bytesOf(replaced.size());
+            usedBytes -= replaced == null || replaced == file ? 0 : freedBy(replaced);
             changed("move " + from);
             return file;
         });
+    }
+
+    @Override
+    public boolean link(Path existing, Path path) throws IOException {
+        return call(() -> {
+            alive();
+            SimulatedFile file = names.get(existing);
+            if (file == null) {
+                throw new NoSuchFileException(existing.toString());
+            }
+            requireDirectory(path.getParent());
+            names.make(path, file);
+            changed("link " + path);
+            return true;
+        });
+    }
+
+    /** What a file that has lost a name gives back. */
+    private long freedBy(SimulatedFile file) {
+        return file != SimulatedNames.DIRECTORY && names.shows(file) ? 0 : bytesOf(file.size());
     }
 
     @Override
@@ -314,7 +334,7 @@ public final class SimulatedDisk implements Disk {
             }
             if (file != null) {
                 names.delete(path);
-                usedBytes -= bytesOf(file.size());
+                usedBytes -= freedBy(file);
                 changed("delete " + path);
             }
             return path;

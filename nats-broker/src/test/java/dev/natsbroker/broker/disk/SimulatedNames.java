@@ -66,6 +66,11 @@ final class SimulatedNames {
         return path.getParent() == null ? DIRECTORY : shown.get(path);
     }
 
+    /** Whether a file has any name. */
+    boolean shows(SimulatedFile file) {
+        return shown.containsValue(file);
+    }
+
     void make(Path path, SimulatedFile file) {
         change(new Change(null, path, file));
     }

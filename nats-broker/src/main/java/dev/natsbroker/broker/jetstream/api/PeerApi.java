@@ -53,7 +53,7 @@ final class PeerApi {
                 .ask(consumers ->
                         request.tokenCount() > CONSUMER ? consumers.require(request.token(CONSUMER)) : consumers)
                 .thenComposeAsync(
-                        found -> member().leadership().stepDown(key, wanted.placement()),
+                        found -> member().stepDowns().stepDown(key, wanted.placement()),
                         node.attempts().owner())
                 .thenApply(done -> StreamApi.success(endpoint.type()));
     }

@@ -141,11 +141,18 @@ final class AccountShares {
         cluster.engine().usage().assignReserved(bytes.getOrDefault(true, 0L), bytes.getOrDefault(false, 0L));
     }
 
+    /** The two stores of a stream that moves in place share their files; the one that it has left is about to be dropped. */
+    private boolean takesSpace(StreamCopy copy) {
+        StreamRecord stream = cluster.catalog().find(Home.keyOf(copy));
+        long number = cluster.numberOf(copy);
+        return stream == null || number == stream.site().copy() || number > stream.site().copy() && !stream.movesInPlace();
+    }
+
     /** Streams that run count for the server by themselves. */
     private void countFollowed() {
         Map<Boolean, Long> bytes = groups.joined().values().stream()
                 .flatMap(group -> group.streams().copies().stream())
-                .filter(copy -> copy.entry() == null)
+                .filter(copy -> copy.entry() == null && takesSpace(copy))
                 .collect(Collectors.partitioningBy(
                         StreamCopy::isMemory,
                         Collectors.summingLong(copy -> copy.store().bytes())));

@@ -119,7 +119,7 @@ record ClusterInfos(ClusterContext cluster) {
     private @Nullable DesiredCluster desired(StreamKey key) {
         StreamRecord stream = cluster.catalog().find(key);
         Move move = stream == null ? null : stream.move();
-        return move == null
+        return move == null || move.inPlace()
                 ? null
                 : new DesiredCluster(
                         move.since(),

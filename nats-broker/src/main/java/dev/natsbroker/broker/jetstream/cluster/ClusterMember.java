@@ -47,6 +47,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     private final Leadership leadership;
     private final AccountShares shares;
     private final StreamInquiries inquiries;
+    private final StreamStepDowns stepDowns;
     private final RequestClients clients;
     private final ClusterSurvey survey;
     private boolean isRemoved;
@@ -71,11 +72,12 @@ public final class ClusterMember implements MetaGroup.Listener {
         this.upkeep = new Upkeep(meta, charter, cluster.pace());
         this.homes = new Homes(cluster);
         this.reconciler = new Reconciler(cluster, homes, heartbeat);
-        this.groups = new Groups(cluster, identity, homes, this::reviewStreams, key -> reconciler.review(List.of(key)));
+        this.groups = new Groups(cluster, identity, homes, this::reviewStreams, this::reviewStream);
         this.leadership = new Leadership(cluster, homes, group, metaSeat, this::reviewStreams);
         this.shares = new AccountShares(cluster, groups);
         this.inquiries = new StreamInquiries(cluster, homes, reconciler, groups);
         this.streamRescue = new StreamRescue(cluster, meta, groups);
+        this.stepDowns = new StreamStepDowns(cluster, homes, leadership, inquiries, this::reviewStream);
         this.clients = new RequestClients(cluster);
         this.survey = new ClusterSurvey(cluster, metaSeat, groups, homes, reconciler);
     }
@@ -85,6 +87,8 @@ public final class ClusterMember implements MetaGroup.Listener {
         cluster.answer(Adoption.ADOPT, new StreamDecisions(meta)::adopt);
         cluster.answer(MoveTarget.ADVANCE, new MoveDecisions(meta)::advance);
         new MoveSource(cluster, homes).start();
+        new InPlaceSource(cluster, homes, groups, this::reviewStream).start();
+        stepDowns.start(meta);
         new RequestDrain(cluster).start();
         inquiries.start();
         clients.start();
@@ -144,6 +148,11 @@ public final class ClusterMember implements MetaGroup.Listener {
         return leadership;
     }
 
+    /** Gives single streams other leaders. */
+    public StreamStepDowns stepDowns() {
+        return stepDowns;
+    }
+
     /** Finds out about streams wherever they run. */
     public StreamInquiries inquiries() {
         return inquiries;
@@ -197,6 +206,10 @@ public final class ClusterMember implements MetaGroup.Listener {
     /** How complete this server's replicas are, by the names of their groups. */
     Map<String, ReplicaProgress> progress() {
         return groups.progress();
+    }
+
+    private void reviewStream(StreamKey key) {
+        reconciler.review(List.of(key));
     }
 
     /** Homes or accounts have changed. */

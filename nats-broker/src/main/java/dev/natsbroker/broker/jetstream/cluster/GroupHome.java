@@ -87,6 +87,16 @@ final class GroupHome extends Home {
         return isResting || !handingOver.isDone();
     }
 
+    /** See {@link GroupLead#importStore}. */
+    CompletableFuture<StreamCopy> importStore(long revision, long number) {
+        return cluster.onControl(lead.importStore(revision, number));
+    }
+
+    /** See {@link GroupLead#freeze}. */
+    CompletableFuture<Long> freeze(long revision, long number) {
+        return cluster.onControl(lead.freeze(revision, number)).whenComplete((position, failure) -> seat.tellCommitted());
+    }
+
     @Override
     boolean holds(Site site) {
         return site.group() == seat.group().id();

@@ -82,6 +82,14 @@ final class Groups {
         }
 
         @Override
+        public boolean isObsolete(long number) {
+            return number <= cluster.catalog().revision()
+                    && cluster.catalog().streams().stream()
+                            .flatMap(stream -> stream.sites().stream())
+                            .noneMatch(site -> site.copy() == number);
+        }
+
+        @Override
         public boolean isRemoved(String server) {
             return cluster.catalog().serverNames(true).contains(server);
         }

@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.meta.MetaGroup;
-import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.Placement;
 import dev.natsbroker.broker.jetstream.peer.Attempts;
@@ -39,20 +38,14 @@ public final class Leadership {
         this.onChange = onChange;
     }
 
-    /** Has another server lead a stream, and with it the other streams of its group. Completes when that server serves them. */
-    public CompletableFuture<Boolean> stepDown(StreamKey key, @Nullable Placement wanted) {
-        if (!(homes.require(key).home() instanceof GroupHome home)) {
-            return CompletableFuture.completedFuture(true);
-        }
-        if (home.isHandingOver()) {
-            return Attempts.unavailable();
-        }
-        return handOver(home, successor(home.seat(), wanted)).thenCompose(done -> awaitSuccessor(home.seat()));
+    /** Has another server lead a group with all its streams. Completes when that server serves them. */
+    CompletableFuture<Boolean> stepDown(GroupHome home, String server) {
+        return handOver(home, server).thenCompose(done -> awaitSuccessor(home.seat()));
     }
 
     /** The same for the meta group. */
     public CompletableFuture<Boolean> stepDownMeta(@Nullable Placement wanted) {
-        return refused(metaSeat.handOver(successor(metaSeat, wanted))).thenCompose(done -> awaitSuccessor(metaSeat));
+        return refused(metaSeat.handOver(successors(metaSeat, wanted).get(0))).thenCompose(done -> awaitSuccessor(metaSeat));
     }
 
     /** Hands over everything for which there is a successor. Never fails. */
@@ -125,7 +118,8 @@ public final class Leadership {
         });
     }
 
-    private String successor(Seat seat, @Nullable Placement wanted) {
+    /** The servers that can take over and are as {@code wanted}, the best one first; fails if there is none. */
+    List<String> successors(Seat seat, @Nullable Placement wanted) {
         String preferred = wanted == null ? "" : wanted.preferred();
         if (preferred.equals(cluster.self())) {
             throw JetStreamError.CLUSTER_NO_PEERS.toException(
@@ -134,11 +128,14 @@ public final class Leadership {
         if (!preferred.isEmpty() && !seat.status().log().voters().contains(preferred)) {
             throw JetStreamError.CLUSTER_NO_PEERS.toException("preferred server \"" + preferred + "\" not known");
         }
-        List<String> successors = seat == metaSeat ? metaSuccessors() : seat.successors();
-        return successors.stream()
+        List<String> successors = (seat == metaSeat ? metaSuccessors() : seat.successors())
+                .stream()
                 .filter(server -> wanted == null || suits(server, wanted))
-                .findFirst()
-                .orElseThrow(() -> JetStreamError.CLUSTER_NO_PEERS.toException("no replacement peer connected"));
+                .toList();
+        if (successors.isEmpty()) {
+            throw JetStreamError.CLUSTER_NO_PEERS.toException("no replacement peer connected");
+        }
+        return successors;
     }
 
     private boolean suits(String server, Placement wanted) {

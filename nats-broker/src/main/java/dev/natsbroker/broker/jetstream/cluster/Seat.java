@@ -140,6 +140,11 @@ final class Seat {
                 .toList();
     }
 
+    /** Tells the followers of the present commit without the usual delay. */
+    void tellCommitted() {
+        group.servers().stream().filter(server -> !server.equals(cluster.self())).forEach(replica.log()::tellCommitted);
+    }
+
     CompletableFuture<Void> handOver(String server) {
         return cluster.onControl(replica.log().handOver(server));
     }

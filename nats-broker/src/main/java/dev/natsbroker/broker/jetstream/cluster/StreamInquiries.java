@@ -91,7 +91,7 @@ public final class StreamInquiries {
     /** Whether this server has stopped the stream to hand it over. */
     public boolean restsHere(StreamRecord stream) {
         GroupHome home = homes.led().get(stream.site().group());
-        return home != null && home.isResting();
+        return home != null && (home.isResting() || stream.movesInPlace());
     }
 
     /** Completes once it is sure that this server still leads the stream, so that it knows every acknowledged message. */

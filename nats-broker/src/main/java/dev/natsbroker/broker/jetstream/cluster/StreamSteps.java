@@ -41,6 +41,9 @@ final class StreamSteps {
         if (step != null || stream == null) {
             return step;
         }
+        if (stream.movesInPlace()) {
+            return new InPlaceTarget(cluster, homes).next(stream);
+        }
         for (Site site : stream.sites()) {
             Home home = homes.of(site);
             if (home != null && homes.find(key, site) == null) {

@@ -24,6 +24,9 @@ final class Block {
     /** Changes nothing: its commit shows the leader that it still is one. */
     static final byte PROBE = -4;
 
+    /** A store with that number begins with what each replica has exported from another group; the bytes are a {@link StoreImports.Entry}. */
+    static final byte IMPORT = -5;
+
     static final int HEADER_BYTES = 8;
     static final int ENTRY_HEADER_BYTES = 13;
 

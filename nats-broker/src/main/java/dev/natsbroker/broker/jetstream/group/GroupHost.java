@@ -22,6 +22,9 @@ public interface GroupHost {
     /** The names of the group's servers, this one included. */
     Set<String> servers();
 
+    /** Whether the catalog has placed the store with a number once, and does not name it any more. */
+    boolean isObsolete(long number);
+
     /** Whether an operator has removed a server from the cluster. */
     boolean isRemoved(String server);
 

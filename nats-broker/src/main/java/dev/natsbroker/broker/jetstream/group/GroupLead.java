@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.lane.Lane;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -61,6 +62,25 @@ public final class GroupLead {
     /** Makes an empty store. */
     public CompletableFuture<StreamCopy> create(long revision, long number, StreamDefinition definition) {
         return act(revision, () -> stores.create(number, definition));
+    }
+
+    /** Begins a store with what a majority of the servers has {@linkplain StoreExports exported}, this one included. */
+    public CompletableFuture<StreamCopy> importStore(long revision, long number) {
+        return act(revision, () -> stores.importStore(number));
+    }
+
+    /** Stops a stream that this revision has frozen; returns a committed position after which its store does not change. */
+    public CompletableFuture<Long> freeze(long revision, long number) {
+        return act(revision, () -> {
+            StreamCopy copy = stores.copy(number);
+            if (copy == null) {
+                return Attempts.unavailable();
+            }
+            copy.stop();
+            Objects.requireNonNull(stores.store(number)).logAll();
+            long position = stores.log().position();
+            return stores.committed(position).thenApply(committed -> position);
+        });
     }
 
     /** Ends a store; see {@link StreamCopy#close}. */

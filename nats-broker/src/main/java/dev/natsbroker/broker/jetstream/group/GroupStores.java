@@ -5,8 +5,10 @@ import dev.natsbroker.broker.jetstream.engine.AttachedLog;
 import dev.natsbroker.broker.jetstream.engine.StreamCopy;
 import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
 import dev.natsbroker.broker.jetstream.engine.StreamHosting;
+import dev.natsbroker.broker.jetstream.journal.JournalFailedException;
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Codec;
 import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
 import dev.natsbroker.broker.jetstream.replica.Replica;
@@ -51,6 +53,7 @@ final class GroupStores implements BlockLog.Listener {
     private final StoreFolders folders;
     private final GroupHost host;
     private final Repairs repairs;
+    private final ExportCleanup cleanup;
     private final Map<Long, Member> members = new ConcurrentHashMap<>();
     /** Their files stay until a checkpoint has been written without them. */
     private final List<FileStreamStore> dropped = new ArrayList<>();
@@ -85,6 +88,7 @@ final class GroupStores implements BlockLog.Listener {
         this.folders = new StoreFolders(hosting.fileContext(log), directory);
         this.host = host;
         this.repairs = new Repairs(context, lane, replica, host, this);
+        this.cleanup = new ExportCleanup(context, lane, folders.imports(), host, members::containsKey);
     }
 
     CompletableFuture<Void> open(GroupNote note, boolean scrubs) {
@@ -118,6 +122,12 @@ final class GroupStores implements BlockLog.Listener {
             replica.requestCheckpoint();
         }
         return add(opened);
+    }
+
+    private StreamCopy addImported(StoreFolders.Opened opened) {
+        StreamCopy copy = addNew(opened);
+        repairs.review(new Member(opened.store(), copy));
+        return copy;
     }
 
     BlockLog log() {
@@ -178,16 +188,24 @@ final class GroupStores implements BlockLog.Listener {
     /** Applies committed blocks; the stores that they create are made first, off the lane. */
     CompletableFuture<Void> apply(List<ByteBuffer> blocks) {
         Map<Long, byte[]> created = new TreeMap<>();
+        Map<Long, byte[]> imported = new TreeMap<>();
         for (ByteBuffer bytes : blocks) {
             for (Block block = new Block(bytes); block.next(); ) {
                 if (block.type() == Block.CREATE) {
                     created.put(block.asset(), block.copy());
+                } else if (block.type() == Block.IMPORT) {
+                    imported.put(block.asset(), block.copy());
                 }
             }
         }
         CompletableFuture<Void> ready = created.isEmpty()
                 ? CompletableFuture.completedFuture(null)
                 : context.read(lane, () -> folders.create(created)).thenAccept(made -> made.forEach(this::addNew));
+        for (Map.Entry<Long, byte[]> each : imported.entrySet()) {
+            ready = ready.thenCompose(before -> context.read(
+                            lane, () -> folders.openImported(each.getKey(), StoreImports.Entry.of(each.getValue()))))
+                    .thenAccept(this::addImported);
+        }
         return ready.thenRun(() -> blocks.forEach(bytes -> apply(new Block(bytes))));
     }
 
@@ -200,7 +218,7 @@ final class GroupStores implements BlockLog.Listener {
         isInMidBlock = true;
         while (block.next()) {
             switch (block.type()) {
-                case Block.CREATE, Block.PROBE -> {}
+                case Block.CREATE, Block.IMPORT, Block.PROBE -> {}
                 case Block.DROP -> remove(block.asset(), false);
                 case Block.FENCE -> fence = block.asset();
                 default -> {
@@ -232,6 +250,29 @@ final class GroupStores implements BlockLog.Listener {
                     log.append(number, Block.CREATE, meta, 0, meta.length);
                     return addNew(opened.get(0));
                 });
+        return whileCreating(made);
+    }
+
+    /** Opens and logs a store that a majority of the servers has exported, this one included. */
+    CompletableFuture<StreamCopy> importStore(long number) {
+        return whileCreating(context.read(lane, () -> folders.imports().take(number))
+                .thenCompose(entry -> entry == null
+                        ? Attempts.unavailable()
+                        : context.read(lane, () -> folders.openImported(number, entry))
+                                .thenApply(opened -> logImport(opened, Codec.encode(entry)))));
+    }
+
+    private StreamCopy logImport(StoreFolders.Opened opened, byte[] entry) {
+        try {
+            log.append(opened.store().assetId(), Block.IMPORT, entry, 0, entry.length);
+        } catch (JournalFailedException e) {
+            lane.runSafely(opened.store()::close);
+            throw e;
+        }
+        return addImported(opened);
+    }
+
+    private CompletableFuture<StreamCopy> whileCreating(CompletableFuture<StreamCopy> made) {
         creating.add(made);
         return made.whenComplete((copy, failure) -> {
             creating.remove(made);
@@ -319,6 +360,7 @@ final class GroupStores implements BlockLog.Listener {
 
     /** Does for the stores that no stream runs on what the stream would: they release memory and forget old message ids. */
     void tidy(long epochNanos) {
+        cleanup.review();
         for (Member member : members.values()) {
             if (member.copy.entry() == null) {
                 member.store.tick();
@@ -353,7 +395,7 @@ final class GroupStores implements BlockLog.Listener {
         members.values().forEach(member -> lane.runSafely(member.store::close));
         dropped.forEach(store -> lane.runSafely(store::close));
         return CompletableFuture.allOf(
-                        repairs.close(), CompletableFuture.allOf(creating.toArray(CompletableFuture[]::new)))
+                        repairs.close(), cleanup.running(), CompletableFuture.allOf(creating.toArray(CompletableFuture[]::new)))
                 .exceptionally(failure -> null);
     }
 

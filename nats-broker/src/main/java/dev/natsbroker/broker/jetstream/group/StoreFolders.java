@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.group;
 import dev.natsbroker.broker.disk.SideBySide;
 import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
 import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
+import dev.natsbroker.broker.jetstream.replica.ImportedFolders;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreContext;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.store.file.StreamDirectories;
@@ -38,6 +39,9 @@ record StoreFolders(FileStoreContext context, Path directory) {
      */
     void open(GroupNote note, LongFunction<StreamDefinition> definitions, Consumer<Opened> found) throws IOException {
         List<SideBySide.Work> works = new ArrayList<>();
+        for (long number : note.targets().keySet()) { // the log that was skipped may have imported it
+            imports().folders().take(Long.toString(number));
+        }
         note.latest().keySet().forEach(number -> works.add(() -> found.accept(open(number, note, definitions))));
         SideBySide.run(context.background(), works, OPENING_THREADS);
     }
@@ -61,6 +65,19 @@ record StoreFolders(FileStoreContext context, Path directory) {
         FileStreamStore store = FileStreamStore.openReplica(
                 context, folder, note.stores().get(number), note.targets().get(number));
         return new Opened(store, StreamDefinition.fromBytes(store.meta()));
+    }
+
+    StoreImports imports() {
+        return new StoreImports(new ImportedFolders(context.disk(), directory));
+    }
+
+    /** Opens this server's export of a store, or else a store that lacks all that {@code logged} names. */
+    Opened openImported(long number, StoreImports.Entry logged) throws IOException {
+        StoreImports.Entry own = imports().take(number);
+        GroupNote note = own == null
+                ? new GroupNote(0, 0, Map.of(), Map.of(number, logged.inventory()))
+                : new GroupNote(0, 0, Map.of(number, own.inventory()), Map.of());
+        return open(number, note, any -> logged.stream());
     }
 
     /** Makes empty stores side by side, from the definitions by their numbers. */

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Codec;
 import dev.natsbroker.broker.jetstream.peer.ReplicaProgress;
 import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
+import dev.natsbroker.broker.jetstream.replica.ImportedFolders;
 import dev.natsbroker.broker.jetstream.replica.Manifest;
 import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
@@ -43,6 +44,8 @@ public final class StreamGroup implements ReplicaState {
     private final Call<RepairPages.Question, byte[]> repairPage;
     private final ReadBarrier barrier;
     private final FollowerReads reads;
+    private final StoreExports exports;
+    private final StoreImports imports;
     private volatile @Nullable GroupStores stores;
     private @Nullable GroupLead lead;
 
@@ -64,11 +67,22 @@ public final class StreamGroup implements ReplicaState {
         this.repairPage = RepairPages.CALL.about(name);
         this.barrier = new ReadBarrier(context, lane, replica, readIndex, this::committedPosition);
         this.reads = new FollowerReads(lane, barrier, () -> stores, host::drain);
+        this.exports = new StoreExports(context, lane, replica, () -> stores);
+        this.imports = new StoreImports(ImportedFolders.of(context.disk(), directory));
     }
 
     /** The direct gets that this server answers while it does not lead. Thread-safe. */
     public FollowerReads reads() {
         return reads;
+    }
+
+    /** Gives stores to other groups of this server. Thread-safe. */
+    public StoreExports exports() {
+        return exports;
+    }
+
+    StoreImports imports() {
+        return imports;
     }
 
     private long committedPosition() {

@@ -127,7 +127,12 @@ public final class Catalog {
         return loads.streamsIn(group) > 0;
     }
 
-    /** The same for a server. */
+    /** How many streams lie in a group, or move there. Called on the control lane. */
+    int streamsIn(GroupRecord group) {
+        return loads.streamsIn(group);
+    }
+
+    /** Whether a stream lies on a server, or moves there. Called on the control lane. */
     public boolean isUsed(ServerRecord server) {
         return loads.streamsOn(server) > 0;
     }

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.meta;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,8 @@ final class Loads {
         StreamConfig config = stream.config();
         for (Site site : stream.sites()) {
             ofGroups.merge(site.group(), change, Integer::sum);
-            for (String server : site.servers()) {
+            boolean takesSpace = site.equals(stream.site()) || !stream.movesInPlace();
+            for (String server : takesSpace ? site.servers() : List.<String>of()) {
                 streams.merge(server, change, Integer::sum);
                 reserved.merge(new Space(server, config.storage()), change * Math.max(0, config.maxBytes()), Long::sum);
             }

@@ -10,8 +10,15 @@ import java.time.Instant;
  * @param frozenAt the revision of the catalog that has frozen it; 0 while it runs
  * @param since when the move began
  * @param origin the configuration before the move, whose replicas and placement hold again if it is cancelled
+ * @param inPlace whether it goes to another group of the same servers, each of which exports its own files. Such a move is frozen from its beginning
+ *     to its end, so that all exports are equal
  */
-public record Move(Site target, long frozenAt, Instant since, StreamConfig origin) {
+public record Move(Site target, long frozenAt, Instant since, StreamConfig origin, boolean inPlace) {
+    /** A move that copies the stream. */
+    public Move(Site target, long frozenAt, Instant since, StreamConfig origin) {
+        this(target, frozenAt, since, origin, false);
+    }
+
 
     /** The same move, frozen by a revision; 0 lets the stream run again. */
     Move freeze(long revision) {

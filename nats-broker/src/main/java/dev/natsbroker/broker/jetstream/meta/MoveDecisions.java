@@ -153,11 +153,11 @@ public final class MoveDecisions {
         });
     }
 
-    /** Lets a frozen stream run again where it is; the move continues. */
-    CompletableFuture<Long> thaw(Stage stage) {
+    /** Lets a frozen stream run again where it is; the move continues, unless it is one in place. */
+    public CompletableFuture<Long> thaw(Stage stage) {
         return meta.group().decide(change -> {
             StreamRecord stream = requireAt(stage);
-            change.streams().add(stream.moving(moveOf(stream).freeze(0)));
+            change.streams().add(stream.moving(stream.movesInPlace() ? null : moveOf(stream).freeze(0)));
         });
     }
 

@@ -48,6 +48,11 @@ public record StreamRecord(
         return move == null ? 0 : move.frozenAt();
     }
 
+    /** Whether it is on its way to another group of its servers; see {@link Move#inPlace}. */
+    public boolean movesInPlace() {
+        return move != null && move.inPlace();
+    }
+
     /** Where it is, and where it goes. */
     public List<Site> sites() {
         return move == null ? List.of(site) : List.of(site, move.target());

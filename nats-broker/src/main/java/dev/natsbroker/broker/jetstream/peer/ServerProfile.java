@@ -11,14 +11,21 @@ import java.util.Objects;
  * @param tags its tags
  * @param memoryBytesMax how much it may hold of memory streams
  * @param fileBytesMax how much it may hold of file streams
+ * @param importsStores whether it takes part in moves in place; version 0.2.0 does not
  */
-public record ServerProfile(String store, String cluster, List<String> tags, long memoryBytesMax, long fileBytesMax) {
+public record ServerProfile(
+        String store, String cluster, List<String> tags, long memoryBytesMax, long fileBytesMax, boolean importsStores) {
 
     /** Copies the list. */
     public ServerProfile {
         Objects.requireNonNull(store);
         Objects.requireNonNull(cluster);
         tags = List.copyOf(tags);
+    }
+
+    /** A server of this version. */
+    public ServerProfile(String store, String cluster, List<String> tags, long memoryBytesMax, long fileBytesMax) {
+        this(store, cluster, tags, memoryBytesMax, fileBytesMax, true);
     }
 
     /** Whether it has a tag, in any case of letters. */

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   data/manifest    the last checkpoint
  *   data/FOLDER/…    what it names
  *   data/damaged     version 0.2.0 has found damage, and has not repaired it
+ *   waiting/         see {@link ImportedFolders}
  *   incoming/        the data of a replica of version 0.2.0, while it is being copied
  *   outdated/        the data that it replaces, while that is being removed
  * </pre>
@@ -82,7 +83,7 @@ record ReplicaFiles(Disk disk, Path root) {
         Set<String> named = Set.copyOf(manifest.folders());
         for (Path folder : disk.list(data())) {
             if (!named.contains(String.valueOf(folder.getFileName())) && disk.isDirectory(folder)) {
-                Folders.remove(disk, folder);
+                new ImportedFolders(disk, data()).putBackOrRemove(folder);
                 disk.syncDirectory(data()); // its name may be used again
             }
         }

@@ -24,7 +24,8 @@ final class IndexFile {
     static SegmentContents read(Disk disk, Path path, long asset) throws IOException {
         FileFrame frame = FileFrame.read(disk, path, FileFrame.INDEX);
         ByteBuffer body = frame.body();
-        if (frame.asset() != asset || body.remaining() < FIXED) {
+        // A lower number is that of the store from which the segment was exported.
+        if (frame.asset() > asset || body.remaining() < FIXED) {
             throw new DamagedFileException(path + " belongs to another stream");
         }
         long first = body.getLong();

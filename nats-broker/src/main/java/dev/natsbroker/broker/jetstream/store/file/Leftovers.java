@@ -94,7 +94,7 @@ final class Leftovers {
             header = SegmentHeader.read(file, path);
             isBlank = header == null && SegmentHeader.isBlank(file);
         }
-        if (header != null && header.asset() != core.asset) {
+        if (header != null && !core.owns(header.asset())) {
             core.damage.report(path + " belongs to stream number " + header.asset() + ": left as it is");
         } else if (!rest.keep(path)) {
             if (header != null || isBlank) {

@@ -31,6 +31,11 @@ public final class Stocktaking {
                 extent());
     }
 
+    /** Makes another store with the same contents. */
+    public StoreExport export() {
+        return new StoreExport(core, parts);
+    }
+
     private Inventory.Extent extent() {
         long firstMissing = core.missing.of(RepairPart.MESSAGES).next(1);
         long firstLost = core.damage.sequences().next(1);

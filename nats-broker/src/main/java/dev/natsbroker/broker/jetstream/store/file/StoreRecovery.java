@@ -157,7 +157,7 @@ final class StoreRecovery {
             throws IOException {
         Path path = core.segments.path(segment);
         SegmentHeader header = SegmentHeader.read(file, path);
-        if (header != null && header.asset() != core.asset) {
+        if (header != null && !core.owns(header.asset())) {
             throw new DamagedFileException(path + " belongs to stream number " + header.asset());
         }
         long size = file.size();

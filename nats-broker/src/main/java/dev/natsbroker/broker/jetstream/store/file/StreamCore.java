@@ -58,6 +58,13 @@ final class StreamCore {
         this.writer = new SegmentWriter(this);
     }
 
+    /** Whether a segment with this number in its header is the stream's: a {@link StoreExport} keeps those of earlier stores. */
+    boolean owns(long number) {
+        return number == asset
+                || number < asset
+                        && (context.log().hasReplicas() || context.disk().exists(files.imported()));
+    }
+
     /** Writes what is gathered and releases memory. */
     void idle() {
         writer.flushIfPossible();

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *                msgs/PART.CHECKPOINT.ids        ids of messages, which may have left
  *                clock                           a note of the stream on its clock and its sources
  *                lost                            sequences that could not be read, if there are any
+ *                imported                        segments may have the number of an earlier store of the stream
  *                stream.copy                     stream.meta once more
  *                deletions.copy                  what the newest segment lists as deleted, once more
  *                consumers/NAME.state            a consumer: configuration and snapshot
@@ -59,6 +60,11 @@ record StreamFiles(Path directory) {
 
     Path note() {
         return directory.resolve("clock");
+    }
+
+    /** Is there if the store has begun as a {@link StoreExport}. */
+    Path imported() {
+        return directory.resolve("imported");
     }
 
     Path lost() {

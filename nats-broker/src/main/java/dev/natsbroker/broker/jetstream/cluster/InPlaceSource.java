@@ -1,0 +1,72 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.group.StoreExports;
+import dev.natsbroker.broker.jetstream.meta.Move;
+import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
+import dev.natsbroker.broker.jetstream.meta.Site;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.Call;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** What the old group does in a {@linkplain Move#inPlace move in place}: its leader stops the stream, and each replica exports it. Owned by the control lane. */
+final class InPlaceSource {
+    /** @param position what {@link #FREEZE} has answered */
+    record ExportRequest(MoveDecisions.Stage stage, long position) {}
+
+    static final Call<MoveDecisions.Stage, Long> FREEZE = new Call<>("move-freeze", MoveDecisions.Stage.class, Long.class);
+    static final Call<ExportRequest, Boolean> EXPORT = new Call<>("move-export", ExportRequest.class, Boolean.class);
+
+    private final ClusterContext cluster;
+    private final Homes homes;
+    private final Groups groups;
+    private final Consumer<StreamKey> review;
+
+    /** @param review starts a stream again if it may run */
+    InPlaceSource(ClusterContext cluster, Homes homes, Groups groups, Consumer<StreamKey> review) {
+        this.cluster = cluster;
+        this.homes = homes;
+        this.groups = groups;
+        this.review = review;
+    }
+
+    void start() {
+        cluster.answer(FREEZE, this::freeze);
+        cluster.answer(EXPORT, this::export);
+    }
+
+    /** The move may be cancelled before the stream has stopped. */
+    private CompletableFuture<Long> freeze(MoveDecisions.Stage stage) {
+        StreamRecord stream = requireAt(stage);
+        return homes.of(stream.site()) instanceof GroupHome home
+                ? home.freeze(cluster.catalog().revision(), stream.site().copy())
+                        .whenComplete((position, failure) -> review.accept(stage.key()))
+                : Attempts.unavailable();
+    }
+
+    /** An export of a stream that runs again is never used: its move has ended, and the next one has another number. */
+    private CompletableFuture<Boolean> export(ExportRequest request) {
+        StreamRecord stream = requireAt(request.stage);
+        Site target = Objects.requireNonNull(stream.move()).target();
+        Groups.Joined from = groups.joined().get(stream.site().group());
+        Groups.Joined to = groups.joined().get(target.group());
+        if (from == null || to == null) {
+            return Attempts.unavailable();
+        }
+        StoreExports.Order order =
+                new StoreExports.Order(stream.site().copy(), request.position, target.copy(), cluster.assignment(target));
+        return from.streams().exports().export(order, to.streams()).thenApply(done -> true);
+    }
+
+    private StreamRecord requireAt(MoveDecisions.Stage stage) {
+        StreamRecord stream = cluster.catalog().find(stage.key());
+        if (stream == null || !stage.equals(MoveDecisions.Stage.of(stream))) {
+            throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
+        }
+        return stream;
+    }
+}

@@ -1,0 +1,62 @@
+package dev.natsbroker.broker.jetstream.group;
+
+import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+
+/** Removes the exports for a group that nobody will import. Owned by the group's lane. */
+final class ExportCleanup {
+    private final ReplicaContext context;
+    private final Executor lane;
+    private final StoreImports imports;
+    private final GroupHost host;
+    private final LongPredicate isPresent;
+
+    /** They go at the next review: the log may still import a store that it is about to drop. */
+    private Set<Long> obsolete = Set.of();
+
+    private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
+
+    /** @param isPresent whether the group has the store with a number */
+    ExportCleanup(
+            ReplicaContext context, Executor lane, StoreImports imports, GroupHost host, LongPredicate isPresent) {
+        this.context = context;
+        this.lane = lane;
+        this.imports = imports;
+        this.host = host;
+        this.isPresent = isPresent;
+    }
+
+    /** Called every few seconds; what fails is tried again then. */
+    void review() {
+        if (running.isDone()) {
+            running = context.read(lane, imports::numbers)
+                    .thenCompose(this::discardNeedless)
+                    .exceptionally(failure -> null);
+        }
+    }
+
+    private CompletableFuture<Void> discardNeedless(Set<Long> numbers) {
+        Set<Long> before = obsolete;
+        obsolete = numbers.stream().filter(host::isObsolete).collect(Collectors.toSet());
+        List<Long> needless = numbers.stream()
+                .filter(number -> before.contains(number) || isPresent.test(number))
+                .toList();
+        return needless.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : context.write(lane, () -> {
+                    for (long number : needless) {
+                        imports.discard(number, before.contains(number));
+                    }
+                });
+    }
+
+    /** Completes when nothing is being removed. */
+    CompletableFuture<Void> running() {
+        return running;
+    }
+}

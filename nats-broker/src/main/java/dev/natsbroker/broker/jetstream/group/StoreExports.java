@@ -1,0 +1,86 @@
+package dev.natsbroker.broker.jetstream.group;
+
+import dev.natsbroker.broker.disk.DiskFullException;
+import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
+import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.replica.Replica;
+import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
+import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
+import dev.natsbroker.broker.jetstream.store.file.StoreExport;
+import dev.natsbroker.broker.lane.Lane;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Exports the stores of frozen streams to other groups of this server. Owned by the group's lane; {@link #export} is thread-safe. */
+public final class StoreExports {
+    /**
+     * An export that is asked for.
+     *
+     * @param source the number of the store
+     * @param position the stream has not changed after this position of the log
+     * @param target the number of the store in the other group
+     * @param assignment see {@link StreamDefinition#assignment}
+     */
+    public record Order(long source, long position, long target, String assignment) {}
+
+    private final ReplicaContext context;
+    private final Lane lane;
+    private final Replica replica;
+    private final Supplier<@Nullable GroupStores> stores;
+    private final Map<Long, CompletableFuture<Void>> running = new HashMap<>();
+
+    StoreExports(ReplicaContext context, Lane lane, Replica replica, Supplier<@Nullable GroupStores> stores) {
+        this.context = context;
+        this.lane = lane;
+        this.replica = replica;
+        this.stores = stores;
+    }
+
+    /** Completes when the export is durable; fails with 10008 while this replica is behind, or lacks a part of the stream. */
+    public CompletableFuture<Void> export(Order order, StreamGroup target) {
+        return lane.ask(() -> {
+                    CompletableFuture<Void> export = running.get(order.target);
+                    if (export == null) {
+                        export = begin(order, target.imports());
+                        running.put(order.target, export);
+                        export.whenCompleteAsync((done, failure) -> running.remove(order.target), lane);
+                    }
+                    return export;
+                })
+                .thenCompose(export -> export);
+    }
+
+    private CompletableFuture<Void> begin(Order order, StoreImports imports) {
+        boolean isCheckpointing = replica.isCheckpointing();
+        GroupStores loaded = stores.get();
+        FileStreamStore store = loaded == null ? null : loaded.store(order.source);
+        if (loaded == null || store == null || !loaded.canAnswer(order.source, order.position) || !store.isComplete()) {
+            return Attempts.unavailable();
+        }
+        StoreExport export = store.stocktaking().export();
+        if (export.awaitsErasure(isCheckpointing)) {
+            replica.requestCheckpoint();
+            return Attempts.unavailable();
+        }
+        StoreImports.Entry entry = capture(export, StreamDefinition.fromBytes(store.meta()), order);
+        // Stores that are loaded again cut their newest segments back, perhaps while these were being copied.
+        return context.write(lane, () -> imports.write(order.target, export, entry))
+                .thenCompose(written -> stores.get() == loaded
+                        ? context.write(lane, () -> imports.publish(order.target))
+                        : Attempts.unavailable());
+    }
+
+    private static StoreImports.Entry capture(StoreExport export, StreamDefinition stream, Order order) {
+        byte[] meta = new StreamDefinition(stream.account(), stream.created(), stream.config(), order.assignment).toBytes();
+        try {
+            return new StoreImports.Entry(new String(meta, StandardCharsets.UTF_8), export.capture(order.target, meta));
+        } catch (DiskFullException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package dev.natsbroker.broker.jetstream.group;
+
+import dev.natsbroker.broker.disk.Folders;
+import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
+import dev.natsbroker.broker.jetstream.peer.Codec;
+import dev.natsbroker.broker.jetstream.replica.ImportedFolders;
+import dev.natsbroker.broker.jetstream.replica.RecordFile;
+import dev.natsbroker.broker.jetstream.store.file.Inventory;
+import dev.natsbroker.broker.jetstream.store.file.StoreExport;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stores that other groups of this server have exported for this one. Each waits in a folder until the log imports it. Its methods wait for the
+ * device.
+ */
+record StoreImports(ImportedFolders folders) {
+    private static final String UNFINISHED = ".tmp";
+
+    /**
+     * What the log says of a store, for a replica that has no export of it.
+     *
+     * @param definition its stream
+     * @param inventory what it holds
+     */
+    record Entry(String definition, Inventory inventory) {
+        static Entry of(byte[] bytes) {
+            return Codec.decode(ByteBuffer.wrap(bytes), Entry.class);
+        }
+
+        StreamDefinition stream() {
+            return StreamDefinition.fromBytes(definition.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    private Path folder(long number, String ending) {
+        return folders.waiting().resolve(number + ending);
+    }
+
+    private RecordFile<Entry> markerIn(Path folder) {
+        return new RecordFile<>(folders.disk(), folder.resolve(ImportedFolders.MARKER), Entry.class);
+    }
+
+    /** Writes an export, which counts after {@link #publish}. */
+    void write(long number, StoreExport export, Entry entry) throws IOException {
+        Path unfinished = folder(number, UNFINISHED);
+        Folders.make(folders.disk(), folders.waiting());
+        if (folders.disk().exists(unfinished)) {
+            remove(unfinished);
+        }
+        folders.disk().createDirectories(unfinished);
+        export.write(unfinished);
+        markerIn(unfinished).write(entry);
+        folders.disk().syncDirectory(folders.waiting());
+    }
+
+    /** An export that is there already stays: it has the same contents, and may be in use. */
+    void publish(long number) throws IOException {
+        if (folders.disk().exists(folder(number, ""))) {
+            remove(folder(number, UNFINISHED));
+        } else {
+            folders.disk().move(folder(number, UNFINISHED), folder(number, ""));
+            folders.disk().syncDirectory(folders.waiting());
+        }
+    }
+
+    /** Moves an export among the stores of the group; returns what it consists of, or null if there is none or that is unknown. */
+    @Nullable
+    Entry take(long number) throws IOException {
+        folders.take(Long.toString(number));
+        return markerIn(folders.data().resolve(Long.toString(number))).read();
+    }
+
+    /** The numbers of the exports that wait, or are being written. */
+    Set<Long> numbers() throws IOException {
+        return folders.disk().list(folders.waiting()).stream()
+                .map(path -> String.valueOf(path.getFileName()).replace(UNFINISHED, ""))
+                .filter(name -> name.matches("\\d{1,18}"))
+                .map(Long::valueOf)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** @param isObsolete false if it may still be written: what is unfinished stays then */
+    void discard(long number, boolean isObsolete) throws IOException {
+        remove(folder(number, ""));
+        if (isObsolete) {
+            remove(folder(number, UNFINISHED));
+        }
+    }
+
+    private void remove(Path folder) throws IOException {
+        Folders.remove(folders.disk(), folder);
+        folders.disk().syncDirectory(folders.waiting());
+    }
+}

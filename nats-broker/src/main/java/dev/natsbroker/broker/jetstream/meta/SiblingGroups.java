@@ -1,0 +1,102 @@
+package dev.natsbroker.broker.jetstream.meta;
+
+import dev.natsbroker.broker.jetstream.peer.Roster;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The groups that have the same servers as the group of a stream. A stream gets another leader by moving to one of them, so that its neighbours keep
+ * theirs. Used on the control lane.
+ *
+ * @param catalog what the cluster has
+ * @param roster who leads
+ * @param stream a stream with replicas
+ */
+public record SiblingGroups(Catalog catalog, Roster roster, StreamRecord stream) {
+    /** Whether the stream can move in place. The catalog tells the version of a server that is down, too. */
+    public boolean areReachable() {
+        return catalog.servers().values().stream()
+                .filter(server -> !server.removed() || stream.site().servers().contains(server.name()))
+                .allMatch(server -> server.profile().importsStores() && !roster.copiesFilesOnly(server.name()));
+    }
+
+    /** Whether no other stream lies in its group. */
+    public boolean isAlone() {
+        GroupRecord own = catalog.groups().get(stream.site().group());
+        return own != null && catalog.streamsIn(own) == 1;
+    }
+
+    /** The one with the fewest streams that a server leads, or null. */
+    public @Nullable GroupRecord ledBy(String server) {
+        return all().filter(group -> server.equals(roster.leaderOf(group.id())))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** One without streams that has a leader or can elect one, or null. */
+    public @Nullable GroupRecord unused() {
+        return all().filter(group -> !catalog.isUsed(group) && canElect(group))
+                .min(Comparator.comparing(group -> roster.leaderOf(group.id()) == null))
+                .orElse(null);
+    }
+
+    private boolean canElect(GroupRecord group) {
+        return roster.leaderOf(group.id()) != null || group.founders().equals(presentStores());
+    }
+
+    /** Elections may leave all groups with one server again and again: without a bound each would add groups. */
+    public boolean mayGrow() {
+        return all().count() < 2L * stream.site().servers().size();
+    }
+
+    /**
+     * The group to hand over as a whole when no further one may be made: one whose leader keeps another, with the fewest streams of other accounts.
+     * It may be the stream's own.
+     */
+    public @Nullable GroupRecord spare() {
+        Map<Long, Long> foreign = catalog.streams().stream()
+                .filter(other -> !other.account().equals(stream.account()))
+                .collect(Collectors.groupingBy(other -> other.site().group(), Collectors.counting()));
+        Map<String, List<GroupRecord>> byLeader = withOwn()
+                .collect(Collectors.groupingBy(
+                        group -> Objects.requireNonNullElse(roster.leaderOf(group.id()), ""),
+                        TreeMap::new,
+                        Collectors.toList()));
+        byLeader.remove("");
+        return byLeader.values().stream()
+                .filter(led -> led.size() > 1)
+                .flatMap(List::stream)
+                .min(Comparator.comparing((GroupRecord group) -> foreign.getOrDefault(group.id(), 0L))
+                        .thenComparing(catalog::streamsIn))
+                .orElse(null);
+    }
+
+    /** The stream's servers with the ids of their stores. */
+    Map<String, String> presentStores() {
+        Map<String, String> stores = new LinkedHashMap<>();
+        catalog.servers().values().stream()
+                .filter(server -> stream.site().servers().contains(server.name()))
+                .forEach(server -> stores.put(server.name(), server.profile().store()));
+        return stores;
+    }
+
+    /** Those with the fewest streams first. */
+    Stream<GroupRecord> all() {
+        return withOwn().filter(group -> group.id() != stream.site().group());
+    }
+
+    private Stream<GroupRecord> withOwn() {
+        Set<String> servers = Set.copyOf(stream.site().servers());
+        return catalog.groups().values().stream()
+                .filter(group -> group.servers().equals(servers))
+                .sorted(Comparator.comparing(catalog::streamsIn));
+    }
+}

@@ -1,0 +1,54 @@
+package dev.natsbroker.broker.jetstream.meta;
+
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Gives single streams other leaders, by way of {@link SiblingGroups}. Used by the meta leader, on the control lane; see {@link MetaGroup#decide}.
+ *
+ * @param meta what the decisions are made of
+ */
+public record StepDownDecisions(MetaContext meta) {
+    /**
+     * A stream that another server is to lead.
+     *
+     * @param key the stream
+     * @param copy the number of its present copy: the request is refused if it has moved meanwhile
+     * @param server the next leader
+     */
+    public record Request(StreamKey key, long copy, String server) {}
+
+    /** Makes a sibling for the server to lead, unless there is one without streams, or there are enough. */
+    public CompletableFuture<Long> addGroup(Request request) {
+        return meta.group().decide(change -> {
+            SiblingGroups siblings = siblingsOf(request);
+            if (siblings.unused() == null && siblings.mayGrow()) {
+                change.groups().add(new GroupRecord(change.revision(), siblings.presentStores(), request.server));
+            }
+        });
+    }
+
+    /** Begins a move in place to a sibling that the server leads. */
+    public CompletableFuture<Long> begin(Request request) {
+        return meta.group().decide(change -> {
+            SiblingGroups siblings = siblingsOf(request);
+            GroupRecord group = siblings.ledBy(request.server);
+            if (group == null) {
+                throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
+            }
+            StreamRecord stream = siblings.stream();
+            Site target = new Site(change.revision(), group.id(), stream.site().servers());
+            change.streams()
+                    .add(stream.moving(new Move(target, change.revision(), meta.clock().now(), stream.config(), true)));
+        });
+    }
+
+    private SiblingGroups siblingsOf(Request request) {
+        StreamRecord stream = meta.catalog().require(request.key);
+        SiblingGroups siblings = new SiblingGroups(meta.catalog(), meta.roster(), stream);
+        if (stream.site().copy() != request.copy || stream.move() != null || !siblings.areReachable()) {
+            throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
+        }
+        return siblings;
+    }
+}

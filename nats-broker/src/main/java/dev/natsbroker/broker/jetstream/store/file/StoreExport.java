@@ -1,0 +1,178 @@
+package dev.natsbroker.broker.jetstream.store.file;
+
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.disk.DiskFullException;
+import dev.natsbroker.broker.disk.SideBySide;
+import dev.natsbroker.broker.jetstream.store.DedupeTable;
+import dev.natsbroker.broker.jetstream.store.file.CheckpointFile.SegmentEntry;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Makes a second store with the contents of one that does not change any more, for another log on the same disk. Segments that are final get a
+ * second name instead of being copied. All positions are 0, so that every entry of the other log is new to it. Used once; on the stream's lane, except
+ * for {@link #write}.
+ */
+public final class StoreExport {
+    private static final int COPY_BYTES = 1 << 20;
+
+    private record SmallFile(Function<StreamFiles, Path> path, Supplier<byte[]> bytes) {}
+
+    private final StreamCore core;
+    private final StoreParts parts;
+    private final List<SegmentEntry> segments = new ArrayList<>();
+    private final List<SmallFile> smallFiles = new ArrayList<>();
+
+    StoreExport(StreamCore core, StoreParts parts) {
+        this.core = core;
+        this.parts = parts;
+    }
+
+    /** Whether erased messages are still in the files. Only a checkpoint of this store overwrites them. */
+    public boolean awaitsErasure(boolean isCheckpointing) {
+        return core.erasedAt == Long.MAX_VALUE
+                || isCheckpointing && core.erasedAt > 0 && core.erasedAt >= core.checkpointPosition;
+    }
+
+    /**
+     * Gathers what the other store consists of.
+     *
+     * @param asset its number, which is higher than that of this store
+     * @param meta its configuration
+     */
+    public Inventory capture(long asset, byte[] meta) throws DiskFullException {
+        core.writer.flush();
+        long number = core.checkpointNumber + 1;
+        captureSegments();
+        StreamFile description = new StreamFile(asset, 0, parts.description().get().name(), meta);
+        CheckpointFile checkpoint = new CheckpointFile(
+                number, 0, core.last, core.lastTime, parts.consumers().nextId(), segments, new byte[0]);
+        smallFiles.add(new SmallFile(StreamFiles::meta, description::encode));
+        smallFiles.add(new SmallFile(StreamFiles::metaCopy, description::encode));
+        smallFiles.add(new SmallFile(StreamFiles::checkpoint, () -> checkpoint.encode(asset)));
+        captureLost(asset);
+        return new Inventory(number, captureConsumers(asset), captureIds(asset, number), captureNote(asset), extent());
+    }
+
+    private void captureSegments() {
+        for (Segment each : core.segments.all()) {
+            if (each.written > 0) {
+                boolean isFinal = each.sealed && each.indexed && !each.unforced && each != core.segments.newest();
+                segments.add(new SegmentEntry(
+                        each.first, each.last, each.lastTime, each.generation, each.written, each.sealed, isFinal));
+            }
+        }
+    }
+
+    private void captureLost(long asset) {
+        if (core.damage.sequences().count() > 0) {
+            byte[] lost = core.damage.capture(asset);
+            core.damage.giveBack();
+            smallFiles.add(new SmallFile(StreamFiles::lost, () -> lost));
+        }
+    }
+
+    private List<Integer> captureConsumers(long asset) {
+        List<Integer> ids = new ArrayList<>();
+        for (Consumers.Entry entry : parts.consumers().between(1, Integer.MAX_VALUE)) {
+            byte[] bytes = new ConsumerFile(entry.id, 0, entry.name, entry.meta, entry.state.snapshot()).encode(asset);
+            smallFiles.add(new SmallFile(files -> files.consumer(entry.name), () -> bytes));
+            smallFiles.add(new SmallFile(files -> files.consumerCopy(files.consumer(entry.name)), () -> bytes));
+            ids.add(entry.id);
+        }
+        return ids;
+    }
+
+    private List<String> captureIds(long asset, long number) {
+        List<String> names = new ArrayList<>();
+        DedupeTable table = parts.remembered().ids.table;
+        for (long next = table.firstNumber() / IdFiles.PART; next * IdFiles.PART < table.nextNumber(); next++) {
+            long part = next;
+            IdFiles.NewPart ids = new IdFiles.NewPart(
+                    core.files.ids(part, number), asset, table.entries(part * IdFiles.PART, (part + 1) * IdFiles.PART));
+            if (ids.entries().count() > 0) {
+                smallFiles.add(new SmallFile(files -> files.ids(part, number), ids::encode));
+                names.add(String.valueOf(ids.path().getFileName()));
+            }
+        }
+        return names;
+    }
+
+    private boolean captureNote(long asset) {
+        byte[] note = parts.remembered().note();
+        if (note.length > 0) {
+            smallFiles.add(new SmallFile(StreamFiles::note, () -> FileFrame.of(FileFrame.NOTE, asset, note)));
+        }
+        return note.length > 0;
+    }
+
+    private Inventory.Extent extent() {
+        Inventory.Extent own = Objects.requireNonNull(new Stocktaking(core, parts).take().extent());
+        return new Inventory.Extent(
+                0,
+                own.first(),
+                own.last(),
+                own.lastTime(),
+                own.nextConsumer(),
+                0,
+                own.segment(),
+                own.generation(),
+                own.length(),
+                true);
+    }
+
+    /** Fills an empty directory, durably. Waits for the device; fails if a checkpoint of this store has removed a file meanwhile. */
+    public void write(Path directory) throws IOException {
+        Disk disk = core.context.disk();
+        StreamFiles files = new StreamFiles(directory);
+        disk.createDirectories(files.messages());
+        disk.createDirectories(files.consumers());
+        List<SideBySide.Work> works = new ArrayList<>();
+        segments.forEach(segment -> works.add(() -> write(segment, files)));
+        smallFiles.forEach(small -> works.add(() -> {
+            try (DiskFile file = disk.open(small.path.apply(files))) {
+                file.write(ByteBuffer.wrap(small.bytes.get()), 0);
+                file.force();
+            }
+        }));
+        SideBySide.run(core.context.background(), works);
+        files.sync(disk);
+    }
+
+    /** A segment without an index is copied: a start of this store cuts it back to its last checkpoint. */
+    private void write(SegmentEntry segment, StreamFiles files) throws IOException {
+        Disk disk = core.context.disk();
+        Path from = core.files.segment(segment.first(), segment.generation());
+        Path to = files.segment(segment.first(), segment.generation());
+        if (!segment.indexed() || !disk.link(from, to)) {
+            copy(from, to, segment.length());
+        }
+        Path index = core.files.index(segment.first(), segment.generation());
+        Path newIndex = files.index(segment.first(), segment.generation());
+        if (segment.indexed() && disk.exists(index) && !disk.link(index, newIndex)) {
+            FileFrame.writeCopy(disk, newIndex, disk.read(index));
+        }
+    }
+
+    private void copy(Path from, Path to, int length) throws IOException {
+        ByteBuffer piece = ByteBuffer.allocate(Math.min(length, COPY_BYTES));
+        try (DiskFile source = core.context.disk().openExisting(from);
+                DiskFile target = core.context.disk().open(to)) {
+            for (int at = 0; at < length; at += piece.limit()) {
+                piece.clear().limit(Math.min(length - at, COPY_BYTES));
+                if (source.read(piece, at) < piece.limit()) {
+                    throw new IOException(from + " has less than the " + length + " bytes that were written to it");
+                }
+                target.write(piece.flip(), at);
+            }
+            target.force();
+        }
+    }
+}
