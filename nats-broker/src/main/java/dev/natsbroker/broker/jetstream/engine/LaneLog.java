@@ -138,6 +138,7 @@ final class LaneLog implements LogListener {
      * @return whether publishers should be slowed down
      */
     boolean commit() {
+        commits().logAll();
         SharedLog own = current.get();
         if (own == null || own.hasFailed()) {
             return false;

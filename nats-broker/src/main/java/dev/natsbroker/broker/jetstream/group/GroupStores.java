@@ -330,6 +330,7 @@ final class GroupStores implements BlockLog.Listener {
         List<FileStreamStore> stores =
                 members.values().stream().map(Member::store).toList();
         newStores = 0;
+        attached.commits().logAll();
         stores.forEach(FileStreamStore::logAll);
         log.propose();
         List<JournaledAsset.CheckpointWork> works = stores.stream()

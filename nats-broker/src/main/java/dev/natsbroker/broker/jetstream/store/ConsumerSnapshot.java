@@ -7,20 +7,23 @@ import java.util.zip.CRC32C;
  * A {@link ConsumerState} in bytes.
  *
  * <pre>
- * "NBC" version=1
+ * "NBC" version=1 or 2
  * delivered consumer, delivered stream, floor consumer, floor stream, skip until     varints
  * number of messages                                                                 varint
  * each, rising:  sequence - last one, consumer sequence (0: exhausted), deliveries   varints
  *                time, due                                                           8 bytes each
+ * version 2 only: time of the last delivery, of the last acknowledgement             8 bytes each
  * CRC-32C of all before                                                              4 bytes, high byte first
  * </pre>
  */
 final class ConsumerSnapshot {
     private static final byte[] MAGIC = {'N', 'B', 'C', 1};
+    private static final int VERSION_AT = 3;
+    private static final byte WITH_TIMES = 2;
     private static final int CRC_LENGTH = 4;
     private static final int MESSAGE_LENGTH_MIN = 3 + 2 * Long.BYTES;
     private static final int MESSAGE_LENGTH_MAX = 3 * Varints.LENGTH_MAX + 2 * Long.BYTES;
-    private static final int HEAD_LENGTH_MAX = MAGIC.length + 6 * Varints.LENGTH_MAX + CRC_LENGTH;
+    private static final int HEAD_LENGTH_MAX = MAGIC.length + 6 * Varints.LENGTH_MAX + 2 * Long.BYTES + CRC_LENGTH;
     private static final int FIELDS = 5;
 
     long deliveredConsumer;
@@ -28,6 +31,9 @@ final class ConsumerSnapshot {
     long floorConsumer;
     long floorStream;
     long skipUntil;
+    boolean hasTimes;
+    long lastDeliveryNanos;
+    long lastAckNanos;
     /** Sequence, consumer sequence, deliveries, time and due of each message. */
     private long[] messages = {};
 
@@ -65,6 +71,12 @@ final class ConsumerSnapshot {
             last = sequence;
         }
 
+        void times(long lastDeliveryNanos, long lastAckNanos) {
+            bytes[VERSION_AT] = WITH_TIMES;
+            at = putLong(lastDeliveryNanos, bytes, at);
+            at = putLong(lastAckNanos, bytes, at);
+        }
+
         byte[] toBytes() {
             long crc = crc(bytes, at);
             for (int shift = 24; shift >= 0; shift -= 8) {
@@ -74,7 +86,7 @@ final class ConsumerSnapshot {
         }
     }
 
-    static byte[] write(ConsumerState state) {
+    static byte[] write(ConsumerState state, boolean withTimes) {
         PendingMessages pending = state.pending();
         int[] entries = sorted(pending);
         Writer writer = new Writer(entries.length);
@@ -91,6 +103,9 @@ final class ConsumerSnapshot {
                     pending.deliveries(entry),
                     pending.time(entry),
                     pending.due(entry));
+        }
+        if (withTimes) {
+            writer.times(state.lastDeliveryNanos(), state.lastAckNanos());
         }
         return writer.toBytes();
     }
@@ -140,14 +155,15 @@ final class ConsumerSnapshot {
         if (end < MAGIC.length || !Arrays.equals(bytes, 0, 3, MAGIC, 0, 3)) {
             throw new IllegalArgumentException("No snapshot of a consumer");
         }
-        if (bytes[3] != MAGIC[3]) {
-            throw new IllegalArgumentException("Snapshot of a consumer of the unknown version " + bytes[3]);
+        if (bytes[VERSION_AT] != MAGIC[VERSION_AT] && bytes[VERSION_AT] != WITH_TIMES) {
+            throw new IllegalArgumentException("Snapshot of a consumer of the unknown version " + bytes[VERSION_AT]);
         }
         long crc = new Varints.Reader(bytes, end - CRC_LENGTH, 2 * CRC_LENGTH).readLong() & 0xFFFF_FFFFL;
         if (crc != crc(bytes, end)) {
             throw new IllegalArgumentException("Snapshot of a consumer is damaged: its checksum is wrong");
         }
         ConsumerSnapshot read = new ConsumerSnapshot();
+        read.hasTimes = bytes[VERSION_AT] == WITH_TIMES;
         read.read(new Varints.Reader(bytes, MAGIC.length, end - MAGIC.length));
         return read;
     }
@@ -182,6 +198,10 @@ final class ConsumerSnapshot {
                         "consumer sequences do not rise");
                 lastConsumer = messages[at + 1];
             }
+        }
+        if (hasTimes) {
+            lastDeliveryNanos = in.readLong();
+            lastAckNanos = in.readLong();
         }
         require(!in.hasMore(), "it has too many bytes");
     }

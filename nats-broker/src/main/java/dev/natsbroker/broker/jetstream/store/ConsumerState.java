@@ -61,7 +61,7 @@ public final class ConsumerState implements DurableState {
         return skipUntil;
     }
 
-    /** When the last message was delivered, since 1970; 0 if that is not known. Effects carry it to other replicas, a snapshot does not. */
+    /** When the last message was delivered, since 1970; 0 if that is not known. Effects and a {@link #transferSnapshot} carry it, a checkpoint does not. */
     public long lastDeliveryNanos() {
         return lastDeliveryNanos;
     }
@@ -350,7 +350,12 @@ public final class ConsumerState implements DurableState {
 
     @Override
     public byte[] snapshot() {
-        return ConsumerSnapshot.write(this);
+        return ConsumerSnapshot.write(this, false);
+    }
+
+    @Override
+    public byte[] transferSnapshot() {
+        return ConsumerSnapshot.write(this, true);
     }
 
     @Override
@@ -361,6 +366,10 @@ public final class ConsumerState implements DurableState {
         floorConsumer = read.floorConsumer;
         floorStream = read.floorStream;
         skipUntil = read.skipUntil;
+        if (read.hasTimes) {
+            lastDeliveryNanos = read.lastDeliveryNanos;
+            lastAckNanos = read.lastAckNanos;
+        }
         effects.clear();
         read.fill(pending);
     }

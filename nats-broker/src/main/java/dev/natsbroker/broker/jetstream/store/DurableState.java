@@ -8,6 +8,11 @@ public interface DurableState {
     /** The whole state in bytes, in a form that names its version. */
     byte[] snapshot();
 
+    /** The same for another store of the stream: with what only matters while the cluster runs, and version 0.2.0 cannot read. */
+    default byte[] transferSnapshot() {
+        return snapshot();
+    }
+
     /**
      * Logs what has happened since the last call, if anything did: a snapshot holds it already.
      *

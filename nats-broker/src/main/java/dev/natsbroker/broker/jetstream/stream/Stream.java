@@ -100,6 +100,7 @@ public final class Stream extends HostedStream implements StreamContext, LaneRec
         age.recover();
         schedules.recover();
         subscriptions.update();
+        ingest.batches().recover();
         origins.start();
         retention.recover();
     }

@@ -59,7 +59,7 @@ final class RepairSource {
                 add(Bytes.wrap(new byte[Integer.BYTES]).putInt(entry.id).array());
                 add(entry.name.getBytes(StandardCharsets.UTF_8));
                 add(entry.meta);
-                add(entry.state.snapshot());
+                add(entry.state.transferSnapshot());
             }
             if (!hasRoom()) {
                 return entry.id;

@@ -82,7 +82,7 @@ public final class StoreExport {
     private List<Integer> captureConsumers(long asset) {
         List<Integer> ids = new ArrayList<>();
         for (Consumers.Entry entry : parts.consumers().between(1, Integer.MAX_VALUE)) {
-            byte[] bytes = new ConsumerFile(entry.id, 0, entry.name, entry.meta, entry.state.snapshot()).encode(asset);
+            byte[] bytes = new ConsumerFile(entry.id, 0, entry.name, entry.meta, entry.state.transferSnapshot()).encode(asset);
             smallFiles.add(new SmallFile(files -> files.consumer(entry.name), () -> bytes));
             smallFiles.add(new SmallFile(files -> files.consumerCopy(files.consumer(entry.name)), () -> bytes));
             ids.add(entry.id);

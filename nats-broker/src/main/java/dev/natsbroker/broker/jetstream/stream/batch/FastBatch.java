@@ -1,6 +1,11 @@
 package dev.natsbroker.broker.jetstream.stream.batch;
 
 import dev.natsbroker.broker.runtime.Timers;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Iterator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A fast batch that is not committed yet, and its flow. Owned by the lane. */
@@ -26,11 +31,49 @@ final class FastBatch {
 
     private int flow;
 
-    FastBatch(String id, FastBatchReply first, int openBatches) {
+    /** The reply subject of its last message, at the beginning of a buffer that is reused. */
+    private byte[] reply = {};
+
+    private int replyLength;
+
+    FastBatch(String id, boolean gapOk, int clientFlow, int openBatches) {
         this.id = id;
-        this.gapOk = first.isGapOk();
-        this.clientFlow = first.flowMax();
+        this.gapOk = gapOk;
+        this.clientFlow = clientFlow;
         this.flow = openBatches > 1 ? 1 : Math.min(FLOW_MAX, clientFlow);
+    }
+
+    /** Reads what {@link #toText} has written. The publisher is to be told of all that is stored. */
+    static FastBatch fromText(String text, int openBatches) {
+        Iterator<String> fields = List.of(text.split(" ", -1)).iterator();
+        FastBatch batch = new FastBatch(
+                new String(Base64.getDecoder().decode(fields.next()), StandardCharsets.UTF_8),
+                Boolean.parseBoolean(fields.next()),
+                Integer.parseInt(fields.next()),
+                openBatches);
+        batch.last = Long.parseLong(fields.next());
+        batch.acknowledged = batch.last;
+        batch.streamSequence = Long.parseLong(fields.next());
+        byte[] reply = Base64.getDecoder().decode(fields.next());
+        batch.answerTo(reply, 0, reply.length);
+        return batch;
+    }
+
+    /** One line with all that another leader needs. */
+    String toText() {
+        Base64.Encoder base64 = Base64.getEncoder();
+        return base64.encodeToString(id.getBytes(StandardCharsets.UTF_8)) + ' ' + gapOk + ' ' + clientFlow + ' ' + last
+                + ' ' + streamSequence + ' ' + base64.encodeToString(reply());
+    }
+
+    void answerTo(byte[] subject, int offset, int length) {
+        reply = reply.length < length ? new byte[2 * length] : reply;
+        System.arraycopy(subject, offset, reply, 0, length);
+        replyLength = length;
+    }
+
+    byte[] reply() {
+        return Arrays.copyOf(reply, replyLength);
     }
 
     /** How many messages there are between two acknowledgements. */

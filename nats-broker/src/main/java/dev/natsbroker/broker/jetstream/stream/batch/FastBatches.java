@@ -27,12 +27,25 @@ final class FastBatches {
     private final CounterTotals counters;
     private final FastBatchReply reply = new FastBatchReply();
     private final Map<String, FastBatch> open = new HashMap<>();
+    private final FastBatchNote note;
 
     FastBatches(StreamContext stream, BatchQuota quota) {
         this.stream = stream;
         this.quota = quota;
         this.checks = new BatchChecks(stream, true);
         this.counters = new CounterTotals(stream);
+        this.note = new FastBatchNote(stream, open.values());
+    }
+
+    /** Goes on with the batches of the last leader, and tells each publisher how far it has come. */
+    void recover() {
+        for (FastBatch batch : note.recover()) {
+            if (stream.config().allowBatched() && quota.openFast(open.size())) {
+                add(batch);
+                byte[] subject = batch.reply();
+                stream.commit().send(flowText(batch, batch.last).getBytes(StandardCharsets.UTF_8), subject, 0, subject.length);
+            }
+        }
     }
 
     /** Takes a message whose reply subject ends with {@code .$FI}. */
@@ -51,8 +64,10 @@ final class FastBatches {
             return;
         }
         if (batch == null) {
-            batch = begin();
+            batch = add(new FastBatch(reply.id(), reply.isGapOk(), reply.flowMax(), open.size() + 1));
         }
+        batch.answerTo(incoming.reply(), incoming.replyOffset(), incoming.replyLength());
+        note.changed();
         continueWith(batch, incoming);
     }
 
@@ -77,8 +92,7 @@ final class FastBatches {
         return quota.openFast(open.size()) ? null : JetStreamError.BATCH_PUBLISH_TOO_MANY_INFLIGHT.toError();
     }
 
-    private FastBatch begin() {
-        FastBatch batch = new FastBatch(reply.id(), reply, open.size() + 1);
+    private FastBatch add(FastBatch batch) {
         open.put(batch.id, batch);
         batch.activeNanos = stream.services().clock().nanoTime();
         arm(batch, quota.timeoutNanos());
@@ -214,7 +228,11 @@ final class FastBatches {
     }
 
     private void flow(FastBatch batch, long number, IncomingMessage incoming) {
-        send("{\"type\":\"ack\",\"seq\":" + number + ",\"msgs\":" + batch.flow() + '}', incoming);
+        send(flowText(batch, number), incoming);
+    }
+
+    private static String flowText(FastBatch batch, long number) {
+        return "{\"type\":\"ack\",\"seq\":" + number + ",\"msgs\":" + batch.flow() + '}';
     }
 
     private void gap(long expected, long number, IncomingMessage incoming) {
@@ -247,7 +265,14 @@ final class FastBatches {
         if (open.remove(batch.id, batch)) {
             stream.services().lane().timers().cancel(batch.timer);
             quota.closeFast();
+            note.changed();
         }
+    }
+
+    /** The stream stops: its next leader gets the open batches. */
+    void close() {
+        note.close();
+        clear();
     }
 
     /** Drops all open batches; what they have stored stays. */

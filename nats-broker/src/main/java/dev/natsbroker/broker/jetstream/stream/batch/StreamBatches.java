@@ -28,6 +28,11 @@ public final class StreamBatches implements BatchIntake {
     }
 
     @Override
+    public void recover() {
+        fastBatches.recover();
+    }
+
+    @Override
     public void streamUpdated() {
         if (!stream.config().allowAtomic()) {
             atomicBatches.clear();
@@ -40,7 +45,7 @@ public final class StreamBatches implements BatchIntake {
     @Override
     public void close() {
         atomicBatches.clear();
-        fastBatches.clear();
+        fastBatches.close();
     }
 
     int open() {

@@ -31,9 +31,12 @@ public interface BatchIntake {
     /** Takes a message whose reply subject ends with {@code .$FI}. The message is valid during the call only. */
     void fast(IncomingMessage message);
 
+    /** The stream listens: batches that its last leader has left go on. */
+    default void recover() {}
+
     /** The stream's configuration has changed. */
     default void streamUpdated() {}
 
-    /** The stream ends: open batches are dropped. */
+    /** The stream ends: open batches are dropped, or left to the next leader. */
     default void close() {}
 }

@@ -71,6 +71,7 @@ public final class CommitQueue {
     private int repliesEnd;
 
     private final List<Waiting> touched = new ArrayList<>();
+    private final List<Runnable> unlogged = new ArrayList<>();
     private final Consumer<Throwable> onFailure;
     private long durablePosition;
     private final List<Loss> losses = new ArrayList<>();
@@ -258,6 +259,23 @@ public final class CommitQueue {
     /** Calls {@link Waiting#settled} of {@code stream} at the end of the batch, for what is durable without a journal. */
     void settleLater(Waiting stream) {
         touched.add(stream);
+    }
+
+    /** Has {@code logging} run once before the log is written next, so that what it logs is committed with all that is logged so far. */
+    public void logLater(Runnable logging) {
+        unlogged.add(logging);
+    }
+
+    /** Runs what was left to {@link #logLater}. */
+    public void logAll() {
+        for (int i = 0; i < unlogged.size(); i++) {
+            try {
+                unlogged.get(i).run();
+            } catch (RuntimeException | Error e) {
+                onFailure.accept(e);
+            }
+        }
+        unlogged.clear();
     }
 
     /**

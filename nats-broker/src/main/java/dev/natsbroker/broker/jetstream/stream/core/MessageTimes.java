@@ -113,7 +113,7 @@ public final class MessageTimes {
     private void step(long sequence, long latest) {
         steps.forgetBelow(Math.min(stream.store().firstSequence(), stream.ids().firstSequence()));
         steps.add(sequence, difference, latest);
-        new StreamNote(steps.encode(), StreamNote.of(stream.store()).sources()).saveIn(stream.store());
+        StreamNote.of(stream.store()).withClock(steps.encode()).saveIn(stream.store());
     }
 
     /** The steady time at which a message was stored that carries {@code dateNanos}. */

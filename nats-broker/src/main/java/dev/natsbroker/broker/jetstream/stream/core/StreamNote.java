@@ -6,47 +6,77 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The two things that share the {@linkplain StreamStore#note note} of a store. Used on the lane.
+ * The things that share the {@linkplain StreamStore#note note} of a store. Used on the lane.
  *
  * <pre>
  *   note    | {@linkplain ClockSteps step} ... | piece ... |
  *   piece   | 2^63 - 1 | 16 bytes of the sources' text, filled up with zeros |
+ *           | 2^63 - 2 | the same of the batches' text |
  * </pre>
  *
- * Version 0.1.0 takes a piece for a step of messages that are lost, and ignores it.
+ * Older versions take a piece that they do not know for a step of messages that are lost, and ignore it.
  *
  * @param clock the steps of the wall clock
  * @param sources how far the sources have come
+ * @param batches how far the open fast batches have come
  */
-public record StreamNote(byte[] clock, String sources) {
-    private static final long PIECE = Long.MAX_VALUE;
+public record StreamNote(byte[] clock, String sources, String batches) {
+    private static final long SOURCES = Long.MAX_VALUE;
+    private static final long BATCHES = Long.MAX_VALUE - 1;
     private static final int TEXT_BYTES = ClockSteps.STEP - Long.BYTES;
 
     /** What a store has kept. */
     public static StreamNote of(StreamStore store) {
         ByteBuffer note = ByteBuffer.wrap(store.note());
         ByteArrayOutputStream clock = new ByteArrayOutputStream();
-        ByteArrayOutputStream text = new ByteArrayOutputStream();
         for (int at = 0; at + ClockSteps.STEP <= note.limit(); at += ClockSteps.STEP) {
-            if (note.getLong(at) == PIECE) {
-                text.write(note.array(), at + Long.BYTES, TEXT_BYTES);
-            } else {
+            if (note.getLong(at) < BATCHES) {
                 clock.write(note.array(), at, ClockSteps.STEP);
             }
         }
-        return new StreamNote(
-                clock.toByteArray(), text.toString(StandardCharsets.UTF_8).replace("\0", ""));
+        return new StreamNote(clock.toByteArray(), textOf(note, SOURCES), textOf(note, BATCHES));
+    }
+
+    private static String textOf(ByteBuffer note, long kind) {
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        for (int at = 0; at + ClockSteps.STEP <= note.limit(); at += ClockSteps.STEP) {
+            if (note.getLong(at) == kind) {
+                text.write(note.array(), at + Long.BYTES, TEXT_BYTES);
+            }
+        }
+        return text.toString(StandardCharsets.UTF_8).replace("\0", "");
+    }
+
+    StreamNote withClock(byte[] steps) {
+        return new StreamNote(steps, sources, batches);
+    }
+
+    /** The same with another text of the sources. */
+    public StreamNote withSources(String text) {
+        return new StreamNote(clock, text, batches);
+    }
+
+    /** The same with another text of the batches. */
+    public StreamNote withBatches(String text) {
+        return new StreamNote(clock, sources, text);
     }
 
     /** Puts this in the place of what the store has kept. */
     public void saveIn(StreamStore store) {
-        byte[] text = sources.getBytes(StandardCharsets.UTF_8);
-        int pieces = (text.length + TEXT_BYTES - 1) / TEXT_BYTES;
-        ByteBuffer note =
-                ByteBuffer.allocate(clock.length + pieces * ClockSteps.STEP).put(clock);
-        for (int at = 0; at < text.length; at += TEXT_BYTES) {
-            note.putLong(PIECE).put(text, at, Math.min(TEXT_BYTES, text.length - at));
+        ByteArrayOutputStream note = new ByteArrayOutputStream();
+        note.writeBytes(clock);
+        addPieces(note, SOURCES, sources);
+        addPieces(note, BATCHES, batches);
+        store.note(note.toByteArray());
+    }
+
+    private static void addPieces(ByteArrayOutputStream note, long kind, String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        for (int at = 0; at < bytes.length; at += TEXT_BYTES) {
+            note.writeBytes(ByteBuffer.allocate(ClockSteps.STEP)
+                    .putLong(kind)
+                    .put(bytes, at, Math.min(TEXT_BYTES, bytes.length - at))
+                    .array());
         }
-        store.note(note.array());
     }
 }

@@ -83,7 +83,7 @@ final class SourcePlaces {
                 : "";
         StreamNote before = StreamNote.of(store);
         if (!places.equals(before.sources()) && !store.hasFailed()) {
-            new StreamNote(before.clock(), places).saveIn(store);
+            before.withSources(places).saveIn(store);
         }
     }
 }

@@ -1,0 +1,68 @@
+package dev.natsbroker.broker.jetstream.stream.batch;
+
+import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
+import dev.natsbroker.broker.jetstream.stream.core.StreamNote;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps the open fast batches of a replicated stream in the {@linkplain StreamNote note} of its store, for the next leader. The note is committed
+ * with the messages that it tells of. Owned by the lane.
+ */
+final class FastBatchNote {
+    /** Every commit carries all batches. More of them are noted only when the stream stops, and end if the leader fails. */
+    private static final int ALWAYS_NOTED_MAX = 32;
+
+    private final StreamContext stream;
+    private final Collection<FastBatch> open;
+    private final Runnable saving = this::saveIfRunning;
+    private String saved = "";
+    private boolean isDue;
+
+    /** @param open a view of the open batches */
+    FastBatchNote(StreamContext stream, Collection<FastBatch> open) {
+        this.stream = stream;
+        this.open = open;
+    }
+
+    /** The batches that the last leader has left. */
+    List<FastBatch> recover() {
+        saved = StreamNote.of(stream.store()).batches();
+        List<String> lines = saved.lines().toList();
+        changed();
+        return lines.stream().map(line -> FastBatch.fromText(line, lines.size())).toList();
+    }
+
+    /** A batch has begun, gone on or ended. */
+    void changed() {
+        if (!isDue && (isKept(ALWAYS_NOTED_MAX) || !saved.isEmpty())) {
+            isDue = true;
+            stream.services().commits().logLater(saving);
+        }
+    }
+
+    private boolean isKept(int batchesMax) {
+        return stream.host().isReplicated() && !open.isEmpty() && open.size() <= batchesMax;
+    }
+
+    private void saveIfRunning() {
+        isDue = false;
+        if (!stream.isClosed()) {
+            save(ALWAYS_NOTED_MAX);
+        }
+    }
+
+    /** The stream stops. */
+    void close() {
+        save(Integer.MAX_VALUE);
+    }
+
+    private void save(int batchesMax) {
+        String text = isKept(batchesMax) ? open.stream().map(FastBatch::toText).collect(Collectors.joining("\n")) : "";
+        if (!text.equals(saved) && !stream.store().hasFailed()) {
+            StreamNote.of(stream.store()).withBatches(text).saveIn(stream.store());
+            saved = text;
+        }
+    }
+}
