@@ -145,7 +145,9 @@ final class AccountShares {
     private boolean takesSpace(StreamCopy copy) {
         StreamRecord stream = cluster.catalog().find(Home.keyOf(copy));
         long number = cluster.numberOf(copy);
-        return stream == null || number == stream.site().copy() || number > stream.site().copy() && !stream.movesInPlace();
+        return stream == null
+                || number == stream.site().copy()
+                || number > stream.site().copy() && !stream.movesInPlace();
     }
 
     /** Streams that run count for the server by themselves. */

@@ -94,7 +94,8 @@ final class GroupHome extends Home {
 
     /** See {@link GroupLead#freeze}. */
     CompletableFuture<Long> freeze(long revision, long number) {
-        return cluster.onControl(lead.freeze(revision, number)).whenComplete((position, failure) -> seat.tellCommitted());
+        return cluster.onControl(lead.freeze(revision, number))
+                .whenComplete((position, failure) -> seat.tellCommitted());
     }
 
     @Override

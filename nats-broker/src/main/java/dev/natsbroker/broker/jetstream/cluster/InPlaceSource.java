@@ -18,7 +18,8 @@ final class InPlaceSource {
     /** @param position what {@link #FREEZE} has answered */
     record ExportRequest(MoveDecisions.Stage stage, long position) {}
 
-    static final Call<MoveDecisions.Stage, Long> FREEZE = new Call<>("move-freeze", MoveDecisions.Stage.class, Long.class);
+    static final Call<MoveDecisions.Stage, Long> FREEZE =
+            new Call<>("move-freeze", MoveDecisions.Stage.class, Long.class);
     static final Call<ExportRequest, Boolean> EXPORT = new Call<>("move-export", ExportRequest.class, Boolean.class);
 
     private final ClusterContext cluster;
@@ -57,8 +58,8 @@ final class InPlaceSource {
         if (from == null || to == null) {
             return Attempts.unavailable();
         }
-        StoreExports.Order order =
-                new StoreExports.Order(stream.site().copy(), request.position, target.copy(), cluster.assignment(target));
+        StoreExports.Order order = new StoreExports.Order(
+                stream.site().copy(), request.position, target.copy(), cluster.assignment(target));
         return from.streams().exports().export(order, to.streams()).thenApply(done -> true);
     }
 

@@ -46,7 +46,8 @@ record InPlaceTarget(ClusterContext cluster, Homes homes) {
 
     private CompletableFuture<?> bringOver(StreamRecord stream, MoveDecisions.Stage stage, GroupHome home) {
         return repeat(stage, () -> cluster.ask(stream.site().leaderIn(cluster.roster()), InPlaceSource.FREEZE, stage))
-                .thenCompose(position -> export(stream.site().servers(), new InPlaceSource.ExportRequest(stage, position)))
+                .thenCompose(
+                        position -> export(stream.site().servers(), new InPlaceSource.ExportRequest(stage, position)))
                 .thenCompose(exported -> isAt(stage)
                         ? home.importStore(cluster.catalog().revision(), stage.copy())
                         : Attempts.unavailable())
@@ -74,10 +75,14 @@ record InPlaceTarget(ClusterContext cluster, Homes homes) {
             Collection<CompletableFuture<Boolean>> exports, int count, CompletableFuture<Void> all) {
         CompletableFuture<Void> enough = new CompletableFuture<>();
         Runnable check = () -> {
-            if (exports.stream().filter(each -> each.isDone() && !each.isCompletedExceptionally()).count() >= count) {
+            if (exports.stream()
+                            .filter(each -> each.isDone() && !each.isCompletedExceptionally())
+                            .count()
+                    >= count) {
                 enough.complete(null);
             } else if (all.isDone()) {
-                enough.completeExceptionally(new IOException("fewer than " + count + " of its servers have exported it"));
+                enough.completeExceptionally(
+                        new IOException("fewer than " + count + " of its servers have exported it"));
             }
         };
         exports.forEach(export -> export.thenRun(check));
@@ -93,7 +98,8 @@ record InPlaceTarget(ClusterContext cluster, Homes homes) {
                         () -> isAt(stage)
                                 ? request.get().thenApply(Optional::of)
                                 : CompletableFuture.completedFuture(Optional.<T>empty()))
-                .thenCompose(answer -> answer.map(CompletableFuture::completedFuture).orElseGet(Attempts::unavailable));
+                .thenCompose(
+                        answer -> answer.map(CompletableFuture::completedFuture).orElseGet(Attempts::unavailable));
     }
 
     private CompletableFuture<Void> giveUp(MoveDecisions.Stage stage, Throwable cause) {
@@ -108,7 +114,8 @@ record InPlaceTarget(ClusterContext cluster, Homes homes) {
 
     /** Once the import is committed. */
     private CompletableFuture<?> arrive(MoveDecisions.Stage stage, Homes.Held held) {
-        return cluster.onControl(held.home().act(cluster.catalog().revision(), () -> held.copy().ask(() -> true)))
+        return cluster.onControl(held.home()
+                        .act(cluster.catalog().revision(), () -> held.copy().ask(() -> true)))
                 .thenCompose(committed -> decide(MoveTarget.ADVANCE, stage));
     }
 

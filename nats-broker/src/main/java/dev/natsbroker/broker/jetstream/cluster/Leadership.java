@@ -45,7 +45,8 @@ public final class Leadership {
 
     /** The same for the meta group. */
     public CompletableFuture<Boolean> stepDownMeta(@Nullable Placement wanted) {
-        return refused(metaSeat.handOver(successors(metaSeat, wanted).get(0))).thenCompose(done -> awaitSuccessor(metaSeat));
+        return refused(metaSeat.handOver(successors(metaSeat, wanted).get(0)))
+                .thenCompose(done -> awaitSuccessor(metaSeat));
     }
 
     /** Hands over everything for which there is a successor. Never fails. */
@@ -130,8 +131,8 @@ public final class Leadership {
         }
         List<String> successors = (seat == metaSeat ? metaSuccessors() : seat.successors())
                 .stream()
-                .filter(server -> wanted == null || suits(server, wanted))
-                .toList();
+                        .filter(server -> wanted == null || suits(server, wanted))
+                        .toList();
         if (successors.isEmpty()) {
             throw JetStreamError.CLUSTER_NO_PEERS.toException("no replacement peer connected");
         }

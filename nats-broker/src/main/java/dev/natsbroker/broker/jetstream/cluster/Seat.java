@@ -142,7 +142,9 @@ final class Seat {
 
     /** Tells the followers of the present commit without the usual delay. */
     void tellCommitted() {
-        group.servers().stream().filter(server -> !server.equals(cluster.self())).forEach(replica.log()::tellCommitted);
+        group.servers().stream()
+                .filter(server -> !server.equals(cluster.self()))
+                .forEach(replica.log()::tellCommitted);
     }
 
     CompletableFuture<Void> handOver(String server) {

@@ -34,7 +34,8 @@ public final class StreamStepDowns {
             new Call<>("step-down-group", StepDownDecisions.Request.class, Long.class);
     private static final Call<StepDownDecisions.Request, Long> BEGIN =
             new Call<>("step-down", StepDownDecisions.Request.class, Long.class);
-    private static final Call<GroupHandOver, Boolean> HAND_OVER = new Call<>("hand-over", GroupHandOver.class, Boolean.class);
+    private static final Call<GroupHandOver, Boolean> HAND_OVER =
+            new Call<>("hand-over", GroupHandOver.class, Boolean.class);
 
     private static final Duration GROUP_PATIENCE = Duration.ofSeconds(4);
     private static final Duration CATALOG_PATIENCE = Duration.ofMillis(500);
@@ -92,7 +93,9 @@ public final class StreamStepDowns {
             return leadership.stepDown(home, successors.get(0));
         }
         if (!canMove) {
-            throw (stream.move() == null ? JetStreamError.CLUSTER_NOT_AVAILABLE : JetStreamError.STREAM_MOVE_IN_PROGRESS)
+            throw (stream.move() == null
+                            ? JetStreamError.CLUSTER_NOT_AVAILABLE
+                            : JetStreamError.STREAM_MOVE_IN_PROGRESS)
                     .toException();
         }
         leaving.add(key);
@@ -142,8 +145,8 @@ public final class StreamStepDowns {
         StreamCopy copy = homes.require(request.key()).copy();
         return cluster.onControl(copy.change(copy::withdraw))
                 .thenCompose(withdrawn -> new RequestDrain(cluster).await())
-                .thenCompose(drained -> cluster.attempts()
-                        .repeat(CATALOG_PATIENCE, () -> cluster.askMetaLeader(BEGIN, request)))
+                .thenCompose(drained ->
+                        cluster.attempts().repeat(CATALOG_PATIENCE, () -> cluster.askMetaLeader(BEGIN, request)))
                 .thenCompose(this::awaitCatalog)
                 .whenComplete((begun, failure) -> cluster.onControl(copy.change(copy::stop))
                         .whenComplete((stopped, refusal) -> review.accept(request.key())));
@@ -154,7 +157,9 @@ public final class StreamStepDowns {
         return cluster.attempts()
                 .await(MOVE_PATIENCE, () -> {
                     StreamRecord stream = cluster.catalog().find(key);
-                    return stream == null || !stream.movesInPlace() || stream.site().copy() != request.copy();
+                    return stream == null
+                            || !stream.movesInPlace()
+                            || stream.site().copy() != request.copy();
                 })
                 .thenCompose(hasEnded -> {
                     if (cluster.catalog().require(key).site().copy() == request.copy()) {

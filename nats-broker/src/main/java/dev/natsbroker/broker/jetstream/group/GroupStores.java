@@ -396,7 +396,9 @@ final class GroupStores implements BlockLog.Listener {
         members.values().forEach(member -> lane.runSafely(member.store::close));
         dropped.forEach(store -> lane.runSafely(store::close));
         return CompletableFuture.allOf(
-                        repairs.close(), cleanup.running(), CompletableFuture.allOf(creating.toArray(CompletableFuture[]::new)))
+                        repairs.close(),
+                        cleanup.running(),
+                        CompletableFuture.allOf(creating.toArray(CompletableFuture[]::new)))
                 .exceptionally(failure -> null);
     }
 

@@ -19,7 +19,6 @@ public record Move(Site target, long frozenAt, Instant since, StreamConfig origi
         this(target, frozenAt, since, origin, false);
     }
 
-
     /** The same move, frozen by a revision; 0 lets the stream run again. */
     Move freeze(long revision) {
         return new Move(target, revision, since, origin);

@@ -157,7 +157,9 @@ public final class MoveDecisions {
     public CompletableFuture<Long> thaw(Stage stage) {
         return meta.group().decide(change -> {
             StreamRecord stream = requireAt(stage);
-            change.streams().add(stream.moving(stream.movesInPlace() ? null : moveOf(stream).freeze(0)));
+            change.streams()
+                    .add(stream.moving(
+                            stream.movesInPlace() ? null : moveOf(stream).freeze(0)));
         });
     }
 

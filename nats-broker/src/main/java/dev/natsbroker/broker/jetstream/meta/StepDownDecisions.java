@@ -39,7 +39,8 @@ public record StepDownDecisions(MetaContext meta) {
             StreamRecord stream = siblings.stream();
             Site target = new Site(change.revision(), group.id(), stream.site().servers());
             change.streams()
-                    .add(stream.moving(new Move(target, change.revision(), meta.clock().now(), stream.config(), true)));
+                    .add(stream.moving(
+                            new Move(target, change.revision(), meta.clock().now(), stream.config(), true)));
         });
     }
 

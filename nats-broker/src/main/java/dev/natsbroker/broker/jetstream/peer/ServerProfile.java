@@ -14,7 +14,12 @@ import java.util.Objects;
  * @param importsStores whether it takes part in moves in place; version 0.2.0 does not
  */
 public record ServerProfile(
-        String store, String cluster, List<String> tags, long memoryBytesMax, long fileBytesMax, boolean importsStores) {
+        String store,
+        String cluster,
+        List<String> tags,
+        long memoryBytesMax,
+        long fileBytesMax,
+        boolean importsStores) {
 
     /** Copies the list. */
     public ServerProfile {

@@ -217,7 +217,7 @@ class NewLeaderTest {
     }
 
     @Test
-    void shouldKeepWhatAFastBatchHasStoredAndRefuseItsRest() {
+    void shouldContinueAFastBatch() {
         createStream(",'allow_batched':true");
         publishFast("b.1.fail.1.0");
         publishFast("b.1.fail.2.1");
@@ -225,9 +225,8 @@ class NewLeaderTest {
 
         changeLeader();
 
-        assertThat(publishFast("b.1.fail.3.2").at("/error/err_code").asInt()).isEqualTo(10208);
-        publishFast("next.1.fail.1.0");
-        assertThat(publishFast("next.1.fail.2.2").path("seq").asInt()).isEqualTo(4);
+        assertThat(publishFast("b.1.fail.3.2").toString())
+                .isEqualTo("{\"stream\":\"s\",\"seq\":3,\"batch\":\"b\",\"count\":3}");
     }
 
     private JsonNode publishFast(String step) {

@@ -238,8 +238,8 @@ class ConsumerStateTest {
             assertThat(describe(state)).isEqualTo(before);
         }
         byte[] other = good.clone();
-        other[3] = 2;
-        assertThatThrownBy(() -> state.restore(other)).hasMessageContaining("unknown version 2");
+        other[3] = 3;
+        assertThatThrownBy(() -> state.restore(other)).hasMessageContaining("unknown version 3");
     }
 
     @Test

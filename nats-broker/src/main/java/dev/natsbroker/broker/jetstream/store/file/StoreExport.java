@@ -51,7 +51,8 @@ public final class StoreExport {
         core.writer.flush();
         long number = core.checkpointNumber + 1;
         captureSegments();
-        StreamFile description = new StreamFile(asset, 0, parts.description().get().name(), meta);
+        StreamFile description =
+                new StreamFile(asset, 0, parts.description().get().name(), meta);
         CheckpointFile checkpoint = new CheckpointFile(
                 number, 0, core.last, core.lastTime, parts.consumers().nextId(), segments, new byte[0]);
         smallFiles.add(new SmallFile(StreamFiles::meta, description::encode));
@@ -82,7 +83,8 @@ public final class StoreExport {
     private List<Integer> captureConsumers(long asset) {
         List<Integer> ids = new ArrayList<>();
         for (Consumers.Entry entry : parts.consumers().between(1, Integer.MAX_VALUE)) {
-            byte[] bytes = new ConsumerFile(entry.id, 0, entry.name, entry.meta, entry.state.transferSnapshot()).encode(asset);
+            byte[] bytes =
+                    new ConsumerFile(entry.id, 0, entry.name, entry.meta, entry.state.transferSnapshot()).encode(asset);
             smallFiles.add(new SmallFile(files -> files.consumer(entry.name), () -> bytes));
             smallFiles.add(new SmallFile(files -> files.consumerCopy(files.consumer(entry.name)), () -> bytes));
             ids.add(entry.id);
@@ -114,7 +116,8 @@ public final class StoreExport {
     }
 
     private Inventory.Extent extent() {
-        Inventory.Extent own = Objects.requireNonNull(new Stocktaking(core, parts).take().extent());
+        Inventory.Extent own =
+                Objects.requireNonNull(new Stocktaking(core, parts).take().extent());
         return new Inventory.Extent(
                 0,
                 own.first(),

@@ -62,8 +62,17 @@ final class FastBatch {
     /** One line with all that another leader needs. */
     String toText() {
         Base64.Encoder base64 = Base64.getEncoder();
-        return base64.encodeToString(id.getBytes(StandardCharsets.UTF_8)) + ' ' + gapOk + ' ' + clientFlow + ' ' + last
-                + ' ' + streamSequence + ' ' + base64.encodeToString(reply());
+        return base64.encodeToString(id.getBytes(StandardCharsets.UTF_8))
+                + ' '
+                + gapOk
+                + ' '
+                + clientFlow
+                + ' '
+                + last
+                + ' '
+                + streamSequence
+                + ' '
+                + base64.encodeToString(reply());
     }
 
     void answerTo(byte[] subject, int offset, int length) {

@@ -31,7 +31,9 @@ final class FastBatchNote {
         saved = StreamNote.of(stream.store()).batches();
         List<String> lines = saved.lines().toList();
         changed();
-        return lines.stream().map(line -> FastBatch.fromText(line, lines.size())).toList();
+        return lines.stream()
+                .map(line -> FastBatch.fromText(line, lines.size()))
+                .toList();
     }
 
     /** A batch has begun, gone on or ended. */

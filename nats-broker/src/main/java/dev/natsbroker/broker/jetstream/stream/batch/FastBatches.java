@@ -43,7 +43,8 @@ final class FastBatches {
             if (stream.config().allowBatched() && quota.openFast(open.size())) {
                 add(batch);
                 byte[] subject = batch.reply();
-                stream.commit().send(flowText(batch, batch.last).getBytes(StandardCharsets.UTF_8), subject, 0, subject.length);
+                stream.commit()
+                        .send(flowText(batch, batch.last).getBytes(StandardCharsets.UTF_8), subject, 0, subject.length);
             }
         }
     }
