@@ -56,7 +56,7 @@ public final class StoreExports {
     }
 
     private CompletableFuture<Void> begin(Order order, StoreImports imports) {
-        boolean isCheckpointing = replica.isCheckpointing();
+        boolean isCheckpointing = replica.checkpointIfDue();
         GroupStores loaded = stores.get();
         FileStreamStore store = loaded == null ? null : loaded.store(order.source);
         if (loaded == null || store == null || !loaded.canAnswer(order.source, order.position) || !store.isComplete()) {
