@@ -11,6 +11,7 @@ import dev.natsbroker.broker.jetstream.peer.Pace;
 import dev.natsbroker.broker.jetstream.peer.Surroundings;
 import dev.natsbroker.broker.jwt.AccountFinder;
 import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.replication.OperatorLog;
 import dev.natsbroker.broker.replication.network.SystemNetwork;
 import dev.natsbroker.broker.replication.ratis.RatisConsensus;
 import dev.natsbroker.broker.replication.ratis.Tuning;
@@ -38,7 +39,18 @@ final class Replication implements AutoCloseable {
         this.network = new SystemNetwork(
                 broker.serverName(), broker.options().jetStream().domain(), system, broker.loops(), random, log);
         Tuning tuning = Tuning.DEFAULT.withElectionTimeout(broker.machine().electionTimeout());
-        this.consensus = new RatisConsensus(broker.serverName(), network, log, tuning, disk);
+        this.consensus = new RatisConsensus(broker.serverName(), network, operatorLogOf(log), tuning, disk);
+    }
+
+    private static OperatorLog operatorLogOf(ServerLog log) {
+        return (level, text) -> {
+            switch (level) {
+                case ERROR -> log.error(text);
+                case WARNING -> log.warn(text);
+                case INFO -> log.info(text);
+                default -> log.debug(text);
+            }
+        };
     }
 
     ClusterParts parts() {

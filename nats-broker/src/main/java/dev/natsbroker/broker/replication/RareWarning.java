@@ -1,18 +1,18 @@
 package dev.natsbroker.broker.replication;
 
-import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /** Warns at most once a minute, of what another server may repeat many times a second. Thread-safe. */
 public final class RareWarning {
     private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private final ServerLog log;
+    private final Consumer<String> log;
     private final AtomicLong nextNanos = new AtomicLong(System.nanoTime());
 
     /** Warns in {@code log}. */
-    public RareWarning(ServerLog log) {
+    public RareWarning(Consumer<String> log) {
         this.log = log;
     }
 
@@ -21,7 +21,7 @@ public final class RareWarning {
         long now = System.nanoTime();
         long next = nextNanos.get();
         if (now - next >= 0 && nextNanos.compareAndSet(next, now + PAUSE_NANOS)) {
-            log.warn(text);
+            log.accept(text);
         }
     }
 }

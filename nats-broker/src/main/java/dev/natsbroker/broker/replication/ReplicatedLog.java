@@ -68,6 +68,12 @@ public interface ReplicatedLog extends AutoCloseable {
      */
     void members(Set<String> servers, Set<String> removed);
 
+    /**
+     * For how long from now no other server begins to lead, unless this one hands over or steps down; zero if it does not lead. A majority
+     * renews it with each answer, and does not wait for its disks to do so. An election that had passed its pre-vote before is not covered.
+     */
+    Duration lease();
+
     /** What this replica knows of its group now. */
     GroupStatus status();
 

@@ -44,7 +44,7 @@ public final class SystemNetwork implements PeerNetwork, AutoCloseable {
             RandomGenerator random,
             ServerLog log) {
         this.prefix = "$NRG.JVM." + hash(domain == null ? "" : domain) + ".";
-        this.inbox = new Inbox(new RareWarning(log));
+        this.inbox = new Inbox(new RareWarning(log::warn));
         MessageSource withoutEcho = new MessageSource(ConnectionKind.SYSTEM, inbox);
         this.sender =
                 new Outbox.Sender(serverName, system, withoutEcho, loops.get(0), new AtomicLong(random.nextLong()));

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.replication.ratis;
 
 import dev.natsbroker.broker.replication.CommittedBlocks;
 import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.ReplicatedLog;
 import dev.natsbroker.broker.replication.log.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,21 +22,20 @@ final class Blocks {
         List<Entry> read(long from, long to, int bytesMax) throws IOException;
     }
 
+    /** What one entry holds of a block. */
+    record Part(int tag, ByteBuffer data) {}
+
     private Blocks() {}
 
-    static List<Entry> split(long term, long firstIndex, byte[] block) {
+    static List<Part> split(byte[] block) {
         int count = (block.length - 1) / Entry.BYTES_MAX + 1;
-        List<Entry> entries = new ArrayList<>(count);
+        List<Part> parts = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             int offset = i * Entry.BYTES_MAX;
             int tag = (count - 1 - i) << 1 | (i > 0 ? CONTINUATION : 0);
-            entries.add(new Entry(
-                    term,
-                    firstIndex + i,
-                    tag,
-                    ByteBuffer.wrap(block, offset, Math.min(Entry.BYTES_MAX, block.length - offset))));
+            parts.add(new Part(tag, ByteBuffer.wrap(block, offset, Math.min(Entry.BYTES_MAX, block.length - offset))));
         }
-        return entries;
+        return parts;
     }
 
     /** See {@link ReplicatedLog#read}; null if {@code source} does not have the entries at hand. */
@@ -66,7 +66,7 @@ final class Blocks {
 
         void add(Entry entry) {
             if (entry.tag() == Entry.MEMBERS) {
-                parts.clear(); // each term begins with such an entry, and none stands within a block
+                parts.clear(); // each term begins with such an entry, and a block that one interrupts is written again
             } else if ((entry.tag() & CONTINUATION) == 0 || !parts.isEmpty()) {
                 parts.add(entry);
                 if (entry.tag() >> 1 == 0) {

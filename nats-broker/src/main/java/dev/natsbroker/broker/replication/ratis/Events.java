@@ -5,6 +5,7 @@ import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Tells the owner what happens, one event at a time, on the thread that has found it out. Thread-safe. */
@@ -54,11 +55,18 @@ final class Events {
         committed = LogMark.START.index();
     }
 
-    void leading(long term) {
+    /**
+     * Tells the owner that it leads, unless the term is over.
+     *
+     * @param stillLeads asked while no other event can come between: Ratis changes its role before it calls {@link #deposed}
+     */
+    void leading(long term, BooleanSupplier stillLeads) {
         tell(() -> {
-            unconfirmed.clear();
-            ledTerm = term;
-            listener.leading(term, committed);
+            if (stillLeads.getAsBoolean()) {
+                unconfirmed.clear();
+                ledTerm = term;
+                listener.leading(term, committed);
+            }
         });
     }
 

@@ -1,181 +1,131 @@
 package dev.natsbroker.broker.replication.ratis;
 
-import java.util.Collection;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
-import org.apache.ratis.protocol.RaftPeer;
+import dev.natsbroker.broker.replication.ReplicatedLog;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.DivisionInfo;
 
-/** What a replica does while it leads. Owned by the worker; Ratis adds and removes the feeds. */
+/** Tells the owner when it leads, and asks Ratis to pass the leadership on when this replica should not keep it. Owned by the worker. */
 final class Leadership {
+
     private static final int QUORUM_TICKS = 15;
+    private static final int HAND_OVER_TICKS = 20;
+    private static final int RESIGN_TICKS = 6;
+    private static final int ALIVE_TICKS = 10;
 
-    private final Engine engine;
-    private final Events events;
-    private final List<Feed> feeds = new CopyOnWriteArrayList<>();
-    private final AtomicBoolean willTell = new AtomicBoolean();
-    private final TellPace tellPace = new TellPace();
-    private long calls;
+    /** A successor waits for so long for the last blocks to be confirmed here, or else their outcome would be unknown to the owner. */
+    private static final int CONFIRM_TICKS = 2;
 
-    Leadership(Engine engine) {
-        this.engine = engine;
-        this.events = engine.seat.events;
+    /** Where all disks are slow, nothing is won by another leader. */
+    private static final int QUICK_ANSWER_TICKS = 5;
+
+    private final GroupContext group;
+    private final NodeTasks tasks;
+    private final RatisServer ratis;
+    private final Wire wire;
+    private final Followers followers;
+    private final Syncer syncer;
+    private CompletableFuture<?> leaving = CompletableFuture.completedFuture(this);
+
+    Leadership(GroupContext group, NodeTasks tasks, RatisServer ratis, Wire wire, Followers followers, Syncer syncer) {
+        this.group = group;
+        this.tasks = tasks;
+        this.ratis = ratis;
+        this.wire = wire;
+        this.followers = followers;
+        this.syncer = syncer;
     }
 
-    void add(Feed feed) {
-        feeds.add(feed);
-    }
-
-    void remove(Feed feed) {
-        feeds.remove(feed);
-    }
-
-    Stream<Feed> voters() {
-        return feeds.stream().filter(Feed::isVoter);
-    }
-
-    Optional<Feed> voterOn(String server) {
-        return voters().filter(feed -> Peers.serverOf(feed.id()).equals(server)).findAny();
-    }
-
-    long nextCall() {
-        return ++calls;
-    }
-
-    /** Tells the owner that it leads, once the first entry of the term is committed. */
-    void announce() {
-        engine.internals.locked(() -> {
-            long term = engine.info().getCurrentTerm();
-            if (engine.info().isLeaderReady() && engine.seat.isEligible && !events.leads(term)) {
-                events.leading(term);
+    void review() throws IOException {
+        long term = ratis.info().getCurrentTerm();
+        if (!leads(term) || !leaving.isDone()) {
+            return;
+        }
+        boolean isAnnounced = group.events.leads(term);
+        if (!group.isEligible) {
+            if (isAnnounced || !ratis.isAlone()) {
+                resign();
             }
-        });
-    }
-
-    /** Straight into the log: Ratis's way for clients knows no terms, and keeps a reply for each request. */
-    void propose(long term, byte[] block) {
-        long firstIndex = engine.store.outline().last().index() + 1;
-        engine.internals.locked(() -> {
-            if (events.leads(term) && engine.info().isLeader()) {
-                Blocks.split(term, engine.store.outline().last().index() + 1, block)
-                        .forEach(engine.store::append);
-                events.proposed(engine.store.outline().last());
-            }
-        });
-        long now = System.nanoTime();
-        for (Feed feed : feeds) {
-            if (isNeededForCommit(feed, now)) {
-                feed.sendEntries();
-            } else {
-                feed.gather(firstIndex, block.length);
-            }
-        }
-        engine.syncer.wake();
-        feeds.forEach(Feed::sendIfDue);
-        tellSoon();
-    }
-
-    /** Whether the leader and the quicker followers are no majority. A wrong guess delays a commit until the next {@link #tell}. */
-    private boolean isNeededForCommit(Feed feed, long now) {
-        long own = feed.answerNanos(now);
-        int quicker = 0;
-        for (Feed other : feeds) {
-            quicker += other.answerNanos(now) < own ? 1 : 0;
-        }
-        return 2 * quicker < feeds.size();
-    }
-
-    void answered(RaftPeerId follower, Appended answer) {
-        for (Feed feed : feeds) {
-            if (feed.id().equals(follower)) {
-                feed.answered(answer);
-            }
+        } else if (!isAnnounced) {
+            group.events.committed(ratis.division().getRaftLog().getLastCommittedIndex());
+            group.events.leading(term, () -> leads(term));
+        } else if (followers.majoritySilentTicks() >= QUORUM_TICKS) {
+            stepDown(); // Ratis checks only while it is idle, and a minority that answers keeps it busy
+        } else if (syncer.isStalled() && followers.hasQuickVoter(group.nanos(QUICK_ANSWER_TICKS))) {
+            resign();
         }
     }
 
-    /** This server's own entries are durable, which commits them if followers were quicker or are not needed. For any thread. */
-    void synced() {
-        boolean isAlone = true;
-        boolean isAwaited = false;
-        for (Feed feed : feeds) {
-            isAlone &= !feed.isVoter();
-            isAwaited |= feed.matched() > events.committed();
+    private boolean leads(long term) {
+        DivisionInfo info = ratis.info();
+        return info.isLeader() && info.isLeaderReady() && info.getCurrentTerm() == term;
+    }
+
+    /** Passes the leadership to the follower that is furthest, which saves an election timeout, or else steps down. */
+    void resign() throws IOException {
+        if (!leaving.isDone()) {
+            return;
         }
-        if (isAlone || isAwaited) {
-            engine.internals.updateCommit();
+        long term = ratis.info().getCurrentTerm();
+        PipelinedAppender successor = followers.furthestVoter().orElse(null);
+        if (successor == null) {
+            stepDown();
+            return;
+        }
+        leaving = ratis.transferLeadership(successor.id(), group.nanos(RESIGN_TICKS))
+                .exceptionally(failure -> {
+                    tasks.execute(() -> stepDownIn(term));
+                    return null;
+                });
+    }
+
+    private void stepDownIn(long term) throws IOException {
+        if (leads(term)) {
+            stepDown();
         }
     }
 
-    /** Lets the followers know of a commit, or of an entry that Ratis has appended. For any thread. */
-    void tellSoon() {
-        if (willTell.compareAndSet(false, true)) {
-            long committed = events.committed();
-            engine.schedule(() -> tell(committed), tellPace.nanos());
-        }
+    private void stepDown() throws IOException {
+        leaving = ratis.transferLeadership(null, group.nanos(RESIGN_TICKS));
     }
 
-    private void tell(long committed) {
-        willTell.set(false);
-        long everywhere = committed;
-        boolean hasAdvanced = events.committed() > committed;
-        for (Feed feed : feeds) {
-            if (!hasAdvanced) {
-                feed.sendEntries(); // the log is quiet, or a quick follower has stopped
-            }
-            if (feed.sendIfDue()) {
-                feed.tellCommitted(committed);
-            }
-            everywhere = Math.min(everywhere, feed.matched());
+    /** See {@link ReplicatedLog#handOver}. */
+    CompletableFuture<Void> handOver(String server) throws IOException {
+        if (!ratis.info().isLeader()) {
+            return CompletableFuture.failedFuture(rejection(server, "this server does not lead"));
         }
-        engine.store.release(everywhere);
-        if (hasAdvanced) {
-            tellPace.busy(quickestAnswerNanos());
+        if (server.equals(group.host.name())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        PipelinedAppender successor = followers.voterOn(server).orElse(null);
+        if (successor == null || successor.silentTicks() >= ALIVE_TICKS) {
+            return CompletableFuture.failedFuture(rejection(server, "that server is no voter, or does not answer"));
+        }
+        return ratis.transferLeadership(successor.id(), group.nanos(HAND_OVER_TICKS))
+                .exceptionally(failure -> {
+                    throw rejection(server, "that server did not take over, or the members are changing");
+                });
+    }
+
+    private IllegalStateException rejection(String server, String reason) {
+        return new IllegalStateException(group.line("was not handed over to '" + server + "': " + reason));
+    }
+
+    /** Sends Ratis's request to a successor. For any thread. */
+    void sendTakeOver(StartLeaderElectionRequestProto request) {
+        long deadline = System.nanoTime() + group.nanos(CONFIRM_TICKS);
+        tasks.execute(() -> sendWhenConfirmed(request, deadline));
+    }
+
+    private void sendWhenConfirmed(StartLeaderElectionRequestProto request, long deadline) {
+        if (group.events.committed() < request.getLeaderLastEntry().getIndex() && System.nanoTime() - deadline < 0) {
+            tasks.schedule(() -> sendWhenConfirmed(request, deadline), TimeUnit.MILLISECONDS.toNanos(1));
         } else {
-            tellPace.quiet();
+            RaftPeerId successor = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
+            wire.send(Packet.Kind.TAKE_OVER, successor, request.toByteArray());
         }
-        if (events.committed() > committed && !feeds.isEmpty()) {
-            tellSoon();
-        }
-        engine.succession.advance();
-    }
-
-    private long quickestAnswerNanos() {
-        long now = System.nanoTime();
-        long quickest = Long.MAX_VALUE;
-        for (Feed feed : feeds) {
-            quickest = Math.min(quickest, feed.answerNanos(now));
-        }
-        return quickest;
-    }
-
-    void tick() {
-        feeds.forEach(Feed::tick);
-        if (engine.info().isLeader()) {
-            announce();
-            engine.internals.locked(this::checkQuorum);
-            engine.oldestCheckpoint =
-                    feeds.stream().mapToLong(Feed::checkpoint).reduce(engine.seat.dispensable(), Math::min);
-        }
-    }
-
-    /** Ratis checks only when nothing else happens, and a minority that answers keeps it busy. */
-    private void checkQuorum() {
-        RaftConfiguration members = engine.division.getRaftConf();
-        if (engine.info().isLeader()
-                && !(hearsMost(members.getCurrentPeers()) && hearsMost(members.getPreviousPeers()))) {
-            engine.internals.stepDown();
-        }
-    }
-
-    private boolean hearsMost(Collection<RaftPeer> members) {
-        int silent = 0;
-        for (Feed feed : feeds) {
-            silent += feed.silentTicks() >= QUORUM_TICKS && Peers.idsOf(members).contains(feed.id()) ? 1 : 0;
-        }
-        return silent == 0 || 2 * silent < members.size();
     }
 }

@@ -13,7 +13,7 @@ import dev.natsbroker.broker.replication.log.LogStore;
 import dev.natsbroker.broker.replication.log.Outline;
 import dev.natsbroker.broker.replication.log.Vote;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -92,8 +92,7 @@ record LogContinuation(Disk disk, String server, int segmentBytes) {
     }
 
     private Entry soleMember(LogStore log, LogMark place) {
-        byte[] members = RaftConfigurationProto.newBuilder().addPeers(peerOf(log)).build().toByteArray();
-        return new Entry(place.term(), place.index(), Entry.MEMBERS, ByteBuffer.wrap(members));
+        return Protos.membersEntry(place, List.of(Peers.idOf(server, log.incarnation())));
     }
 
     private RaftPeerProto peerOf(LogStore log) {

@@ -21,12 +21,23 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
-/** What Ratis asks of a transport. It calls only for votes: entries and checkpoints are the business of each {@link Appender}. Thread-safe. */
+/** What Ratis asks of a transport. Entries and checkpoints are the business of each {@link PipelinedAppender}. Thread-safe. */
 final class PeerRpc implements ServerFactory, RaftServerRpc {
-    private final Engine engine;
 
-    PeerRpc(Engine engine) {
-        this.engine = engine;
+    /** Reaches the other members. Called by the threads of Ratis, once it is started. */
+    interface Sender {
+
+        LogAppender newAppender(LeaderState leader, FollowerInfo follower);
+
+        RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException;
+
+        void requestTakeOver(StartLeaderElectionRequestProto request);
+    }
+
+    private final Sender sender;
+
+    PeerRpc(Sender sender) {
+        this.sender = sender;
     }
 
     @Override
@@ -41,12 +52,12 @@ final class PeerRpc implements ServerFactory, RaftServerRpc {
 
     @Override
     public LogAppender newLogAppender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
-        return new Appender(engine, leader, follower);
+        return sender.newAppender(leader, follower);
     }
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        return engine.ballots.ask(request);
+        return sender.requestVote(request);
     }
 
     @Override
@@ -59,9 +70,11 @@ final class PeerRpc implements ServerFactory, RaftServerRpc {
         throw new UnsupportedOperationException("The owners of logs copy checkpoints");
     }
 
+    /** The request has no reply on the wire: Ratis only logs that, and judges the transfer by who leads next. */
     @Override
     public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request) {
-        throw new UnsupportedOperationException("Succession hands leadership over");
+        sender.requestTakeOver(request);
+        return StartLeaderElectionReplyProto.getDefaultInstance();
     }
 
     /** Only shown, never bound or dialled. */

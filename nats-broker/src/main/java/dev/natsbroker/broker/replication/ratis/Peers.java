@@ -3,11 +3,10 @@ package dev.natsbroker.broker.replication.ratis;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.natsbroker.broker.replication.Consensus.Membership;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.UUID;
-import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -35,12 +34,15 @@ final class Peers {
         return peers.stream().map(RaftPeer::getId).toList();
     }
 
-    /** The group before its log says more: a founder knows the founders, everybody else nobody. */
-    static RaftGroup firstGroup(Membership membership, RaftPeerId self) {
-        RaftGroupId id =
-                RaftGroupId.valueOf(UUID.nameUUIDFromBytes(membership.group().getBytes(UTF_8)));
-        List<RaftPeer> founders = new ArrayList<>();
-        membership.founders().forEach((server, store) -> founders.add(peerOf(idOf(server, store))));
-        return RaftGroup.valueOf(id, idsOf(founders).contains(self) ? founders : List.of());
+    static RaftGroupId groupIdOf(Membership membership) {
+        return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(membership.group().getBytes(UTF_8)));
+    }
+
+    /** In the same order on each server. */
+    static List<RaftPeerId> foundersOf(Membership membership) {
+        return new TreeMap<>(membership.founders())
+                .entrySet().stream()
+                        .map(founder -> idOf(founder.getKey(), founder.getValue()))
+                        .toList();
     }
 }

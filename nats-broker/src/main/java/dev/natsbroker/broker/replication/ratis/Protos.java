@@ -5,10 +5,12 @@ import dev.natsbroker.broker.replication.log.Entry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteOutput;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
@@ -42,6 +44,19 @@ final class Protos {
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException("entry " + entry.index() + " does not name members", e);
         }
+    }
+
+    /** An entry with a configuration that is not a joint one. */
+    static Entry membersEntry(LogMark place, List<RaftPeerId> members) {
+        var configuration = RaftConfigurationProto.newBuilder();
+        members.forEach(member -> configuration.addPeers(Peers.peerOf(member).getRaftPeerProto()));
+        return new Entry(
+                place.term(), place.index(), Entry.MEMBERS, ByteBuffer.wrap(configuration.build().toByteArray()));
+    }
+
+    /** The id of a write, unique by {@code number}. It is all that Ratis passes on to the log beside the data, so it carries the entry's tag. */
+    static long callId(long number, int tag) {
+        return number << Integer.SIZE | tag;
     }
 
     static Entry entryOf(LogEntryProto proto) {

@@ -15,30 +15,59 @@ import org.apache.ratis.util.TimeDuration;
 
 /** How Ratis is set up for one group. */
 final class RatisSettings {
-    /** For so long after it has heard its leader, a follower refuses trial votes. */
-    private static final int LOYALTY_TICKS = 7;
+    /** Also for how long after it has heard its leader a follower rejects pre-votes. */
+    static final int ELECTION_TICKS_MIN = 9;
 
-    /** Ratis's own timer is coarse, so {@link Elections} usually comes first. */
-    private static final int TIMEOUT_TICKS_MAX = 20;
+    static final int ELECTION_TICKS_MAX = 12;
+
+    /** Less than {@link #ELECTION_TICKS_MIN}, because the clocks of two servers do not run at the same rate. */
+    static final int LEASE_TICKS = 7;
+
+    /** The owner bounds what is unconfirmed, and a block that Ratis rejects waits for the next tick. */
+    private static final int PENDING_WRITES_MAX = 1 << 20;
+
+    private static final SizeInBytes PENDING_BYTES_MAX = SizeInBytes.valueOf(1L << 40);
 
     private static final int SILENT_NEWCOMER_TICKS = 50;
     private static final int NEWCOMER_LAG_MAX = 64;
 
     private RatisSettings() {}
 
-    static RaftProperties properties(Tuning tuning, Path directory) {
+    /** @param isFirstLeader whether this server stands before the others when all start together */
+    static RaftProperties properties(Tuning tuning, Path directory, boolean isFirstLeader) {
         RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, new PeerRpcType());
         RaftServerConfigKeys.setStorageDir(
                 properties, List.of(scratch(directory).toFile()));
-        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, ticks(tuning, LOYALTY_TICKS));
-        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, ticks(tuning, TIMEOUT_TICKS_MAX));
+        setTimeouts(properties, tuning, isFirstLeader);
+        setWrites(properties);
+        RaftServerConfigKeys.ThreadPool.setServerSize(properties, 1); // replies leave in their order
         RaftServerConfigKeys.setStagingTimeout(properties, ticks(tuning, SILENT_NEWCOMER_TICKS));
         RaftServerConfigKeys.setStagingCatchupGap(properties, NEWCOMER_LAG_MAX);
         RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, true); // one of two is replaced
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false); // would be a second sync for each commit
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false); // one thread appends
         return properties;
+    }
+
+    private static void setTimeouts(RaftProperties properties, Tuning tuning, boolean isFirstLeader) {
+        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, ticks(tuning, ELECTION_TICKS_MIN));
+        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, ticks(tuning, ELECTION_TICKS_MAX));
+        if (isFirstLeader) {
+            RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, ticks(tuning, LEASE_TICKS));
+            RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, ticks(tuning, LEASE_TICKS));
+        }
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, ticks(tuning, ELECTION_TICKS_MAX));
+        // A process that was suspended goes on.
+        RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(Integer.MAX_VALUE, TimeUnit.SECONDS));
+    }
+
+    /** No write is repeated under its id and nobody reads through Ratis, so its caches for both keep nothing. */
+    private static void setWrites(RaftProperties properties) {
+        RaftServerConfigKeys.Write.setElementLimit(properties, PENDING_WRITES_MAX);
+        RaftServerConfigKeys.Write.setByteLimit(properties, PENDING_BYTES_MAX);
+        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.ZERO);
+        RaftServerConfigKeys.Read.ReadAfterWriteConsistent.setWriteIndexCacheExpiryTime(properties, TimeDuration.ZERO);
     }
 
     /** Ratis insists on writing down the members. That file has no checksum and the log knows them, so it is never read. */

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.replication.ratis;
 import java.nio.ByteBuffer;
 
 /**
- * What a packet says of generations, for the {@link Witness}.
+ * What a packet says of generations, for the {@link OldCopyGuard}.
  *
  * @param sender the generation of the sender
  * @param receiver the highest generation that the sender remembers of the receiver

@@ -9,12 +9,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.apache.ratis.conf.RaftProperties;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto.LogEntryBodyCase;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.metrics.RaftLogMetrics;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogEntryHeader;
@@ -29,29 +31,33 @@ import org.jspecify.annotations.Nullable;
  * writes each file twice, and holds objects for all entries. Thread-safe.
  */
 final class StoredRaftLog extends RaftLogBase {
-    private final Engine engine;
     private final LogStore store;
+    private final Syncer syncer;
+    private final LogPlug plug;
+    private final Events events;
+    private final NodeTasks tasks;
 
-    /** @param committed up to where the log is known to be committed */
-    StoredRaftLog(Engine engine, long committed, RaftProperties properties) {
-        super(engine.division.getMemberId(), () -> committed, properties);
-        this.engine = engine;
-        this.store = engine.store;
+    /** The writes of this server until Ratis has applied them, which is when it ends their requests. */
+    private final Map<Long, LogEntryProto> ownWrites = new ConcurrentHashMap<>();
+
+    /** Takes the log for committed as far as {@code events} do. */
+    StoredRaftLog(RaftServer.Division division, LogStore store, Syncer syncer, LogPlug plug, Events events, NodeTasks tasks) {
+        super(division.getMemberId(), events::committed, division.getRaftServer().getProperties());
+        this.store = store;
+        this.syncer = syncer;
+        this.plug = plug;
+        this.events = events;
+        this.tasks = tasks;
     }
 
-    /** Returns true only if Ratis has something to do: it would wake its thread that applies entries for each block. */
+    /** The owner hears of a commit from here, which is a thread sooner than from the state machine. */
     @Override
     public boolean updateCommitIndex(long majorityIndex, long currentTerm, boolean isLeader) {
-        long before = getLastCommittedIndex();
-        if (Math.min(majorityIndex, getFlushIndex()) <= before
-                || !super.updateCommitIndex(majorityIndex, currentTerm, isLeader)) {
-            return false;
+        boolean hasAdvanced = super.updateCommitIndex(majorityIndex, currentTerm, isLeader);
+        if (hasAdvanced) {
+            events.committed(getLastCommittedIndex());
         }
-        engine.seat.events.committed(getLastCommittedIndex());
-        if (isLeader) {
-            engine.leadership.tellSoon();
-        }
-        return store.outline().members().higherKey(before) != null;
+        return hasAdvanced;
     }
 
     /** Entries that are here already may still be on their way to the device, so the answer waits for them, too. */
@@ -66,33 +72,43 @@ final class StoredRaftLog extends RaftLogBase {
         }
         long last = entries.get(entries.size() - 1).getIndex();
         // Ratis has dropped the members of all later entries, even if the request was a repetition and these stay.
-        store.outline().members().tailMap(last, false).values().forEach(engine.internals::knowMembers);
-        return List.of(engine.syncer.whenDurable(last));
+        store.outline().members().tailMap(last, false).values().forEach(plug::addConfiguration);
+        return List.of(syncer.whenDurable(last));
     }
 
+    /** A leader's entry. Ratis learns by {@link #getFlushIndex} when it is durable, and would close the log if a later leader dropped it before. */
     @Override
     protected CompletableFuture<Long> appendEntryImpl(LogEntryProto entry, @Nullable TransactionContext context) {
+        if (entry.hasStateMachineLogEntry()) {
+            ownWrites.put(entry.getIndex(), entry);
+        }
         store.append(Protos.entryOf(entry));
-        return engine.syncer.whenDurable(entry.getIndex());
+        syncer.wake();
+        return CompletableFuture.completedFuture(entry.getIndex());
     }
 
     @Override
     protected CompletableFuture<Long> truncateImpl(long index) {
         if (index < getNextIndex()) {
-            engine.syncer.dropFrom(index);
+            ownWrites.keySet().removeIf(own -> own >= index);
+syncer.dropFrom(index);
             try {
                 store.truncate(index);
             } catch (IOException e) {
-                engine.fail(e);
+                tasks.fail(e);
                 throw new UncheckedIOException(e);
             }
         }
         return CompletableFuture.completedFuture(index);
     }
 
-    /** Ratis reads entries only to apply them. Owners read blocks by themselves, so it gets empty entries in their place. */
+    /** Ratis reads entries only to apply them. Owners read blocks by themselves, so it gets empty entries in place of other servers' writes. */
     @Override
     public LogEntryProto get(long index) {
+        LogEntryProto own = ownWrites.remove(index);
+        if (own != null) {
+            return own;
+        }
         Entry members = store.outline().members().get(index);
         return members != null
                 ? Protos.of(members)
@@ -153,7 +169,7 @@ final class StoredRaftLog extends RaftLogBase {
         try {
             store.vote(new Vote(metadata.getTerm(), metadata.getVotedFor().toString()));
         } catch (IOException e) {
-            engine.fail(e);
+            tasks.fail(e);
             throw e;
         }
     }
@@ -181,6 +197,6 @@ final class StoredRaftLog extends RaftLogBase {
 
     @Override
     public CompletableFuture<Long> onSnapshotInstalled(long index) {
-        throw new UnsupportedOperationException("Another engine starts after a copied checkpoint");
+        throw new UnsupportedOperationException("Another node starts after a copied checkpoint");
     }
 }

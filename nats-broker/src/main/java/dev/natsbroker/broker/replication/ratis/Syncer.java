@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.replication.ratis;
 
 import dev.natsbroker.broker.replication.log.LogStore;
-import dev.natsbroker.broker.runtime.ThreadEnd;
 import java.io.IOException;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -11,22 +10,29 @@ import java.util.concurrent.locks.LockSupport;
 /** The thread that makes entries durable; while it waits for the device, the next ones gather. Thread-safe. */
 final class Syncer {
     private static final int SETTLE_TICKS = 10;
-    private static final int STALL_TICKS = 100;
+    private static final int STALL_TICKS = 10;
 
     private record Waiter(long index, CompletableFuture<Long> durable) {}
 
-    private final Engine engine;
+    private final GroupContext group;
+    private final NodeTasks tasks;
+    private final Runnable onSynced;
     private final LogStore store;
     private final Thread thread;
     private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile boolean isStopped;
-    private volatile long settledNanos = System.nanoTime();
+    private volatile boolean isBusy;
+    private volatile long busySinceNanos;
+    private long settledNanos = System.nanoTime();
     private long settledIndex;
 
-    Syncer(Engine engine) {
-        this.engine = engine;
-        this.store = engine.store;
-        this.thread = engine.seat.newThread("nats-raft-sync", this::run);
+    Syncer(GroupContext group, NodeTasks tasks, LogStore store, Runnable onSynced) {
+        this.group = group;
+        this.tasks = tasks;
+        this.store = store;
+        this.onSynced = onSynced;
+        this.thread = group.newThread("nats-raft-sync", this::run);
     }
 
     void start() {
@@ -55,13 +61,15 @@ final class Syncer {
 
     /** Whether the device has not answered for so long that another server should lead. */
     boolean isStalled() {
-        return System.nanoTime() - settledNanos > engine.tuning().nanos(STALL_TICKS);
+        return isBusy && System.nanoTime() - busySinceNanos > group.nanos(STALL_TICKS);
     }
 
     void stop() {
         isStopped = true;
         wake();
-        ThreadEnd.await(thread);
+        if (thread.isAlive()) {
+ ended.join();
+ }
     }
 
     private void run() {
@@ -70,14 +78,16 @@ final class Syncer {
                 step();
             }
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
-            engine.fail(e);
+            tasks.fail(e);
+        } finally {
+            ended.complete(null);
         }
     }
 
     private void step() throws IOException {
-        long settleNanos = engine.tuning().nanos(SETTLE_TICKS);
+        long settleNanos = group.nanos(SETTLE_TICKS);
         if (System.nanoTime() - settledNanos >= settleNanos) {
-            store.settle(settledIndex == store.durable());
+            onDevice(() -> store.settle(settledIndex == store.durable()));
             settledIndex = store.durable();
             settledNanos = System.nanoTime();
         }
@@ -86,10 +96,17 @@ final class Syncer {
                 && (first.index() <= store.durable() || first.durable().isDone())) {
             waiters.remove().durable().complete(first.index());
         } else if (store.durable() < store.outline().last().index()) {
-            store.sync();
-            engine.leadership.synced();
+            onDevice(store::sync);
+            onSynced.run();
         } else {
             LockSupport.parkNanos(settleNanos);
         }
+    }
+
+    private void onDevice(NodeTasks.Task operation) throws IOException {
+        busySinceNanos = System.nanoTime();
+        isBusy = true;
+        operation.run();
+        isBusy = false;
     }
 }

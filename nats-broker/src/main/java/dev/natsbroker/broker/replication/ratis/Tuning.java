@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * Sizes and time-outs of replicated logs.
  *
- * @param tick the unit of all time-outs: a heartbeat after 2, an election after 9 to 12, the end of a leader without quorum after 15
+ * @param tick the unit of all time-outs: a heartbeat after 2, an election timeout of 9 to 12, the end of a leader without quorum after 15
  * @param segmentBytes after how many bytes a log begins its next file
  * @param tailBytes how much log is kept before a checkpoint for a replica that lacks it, so that a short absence needs no copy
  */

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.replication.LogMark;
 import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -299,6 +300,12 @@ final class AdversarialGroup {
         public void members(Set<String> servers, Set<String> leaving) {
             admitted = servers;
             removed = leaving;
+        }
+
+        @Override
+        public Duration lease() {
+            long left = committedAt + LEASE.toNanos() - world.nanoTime();
+            return leader == this && left > 0 ? Duration.ofNanos(left) : Duration.ZERO;
         }
 
         @Override

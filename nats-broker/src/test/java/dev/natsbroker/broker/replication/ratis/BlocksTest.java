@@ -12,7 +12,15 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class BlocksTest {
-    private final List<Entry> log = new ArrayList<>(Blocks.split(1, 0, new byte[2 * Entry.BYTES_MAX + 1]));
+    private final List<Entry> log = new ArrayList<>(entries(1, 0, new byte[2 * Entry.BYTES_MAX + 1]));
+
+    private static List<Entry> entries(long term, long firstIndex, byte[] block) {
+        List<Entry> entries = new ArrayList<>();
+        for (Blocks.Part part : Blocks.split(block)) {
+            entries.add(new Entry(term, firstIndex + entries.size(), part.tag(), part.data()));
+        }
+        return entries;
+    }
 
     private CommittedBlocks read(long committed) throws IOException {
         return Blocks.read((from, to, bytesMax) -> List.of(log.get((int) from)), LogMark.START, committed, 1);
@@ -27,7 +35,7 @@ class BlocksTest {
     @Test
     void shouldSkipABlockThatItsTermDidNotComplete() throws IOException {
         log.set(2, new Entry(2, 2, Entry.MEMBERS, ByteBuffer.allocate(0)));
-        log.addAll(Blocks.split(2, 3, new byte[5]));
+        log.addAll(entries(2, 3, new byte[5]));
 
         assertThat(read(2)).isEqualTo(new CommittedBlocks(List.of(), new LogMark(2, 2)));
         assertThat(read(3).blocks()).extracting(ByteBuffer::remaining).containsExactly(5);

@@ -5,8 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.replication.CommittedBlocks;
 import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.OperatorLog;
 import dev.natsbroker.broker.replication.ReplicatedLog;
-import dev.natsbroker.broker.runtime.ServerLog;
+import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -15,7 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A server of a {@link TestGroup}: the owner of a replica, which notes its events. */
-final class TestMember implements ReplicatedLog.Listener, ServerLog {
+final class TestMember implements ReplicatedLog.Listener, OperatorLog {
     private record Term(long number, Queue<CompletableFuture<LogMark>> unconfirmed) {}
 
     final String name;
@@ -107,11 +108,6 @@ final class TestMember implements ReplicatedLog.Listener, ServerLog {
     @Override
     public void write(Level level, String text) {
         lines.add(text);
-    }
-
-    @Override
-    public boolean isEnabled(Level level) {
-        return true;
     }
 
     @Override

@@ -6,13 +6,14 @@ import dev.natsbroker.broker.replication.Consensus.Membership;
 import dev.natsbroker.broker.replication.LogMark;
 import dev.natsbroker.broker.replication.RareWarning;
 import dev.natsbroker.broker.replication.ReplicatedLog;
+import java.lang.System.Logger.Level;
 import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** This server's place in a group: what outlasts the engines of its replica, above all what the owner has asked for. Thread-safe. */
-final class Seat {
+/** This server's place in a group: what outlasts the nodes of its replica, above all what the owner has asked for. Thread-safe. */
+final class GroupContext {
 
     /** See {@link ReplicatedLog#members}. */
     record Roster(Set<String> admitted, Set<String> removed) {}
@@ -22,7 +23,7 @@ final class Seat {
     final Events events;
     final String topic;
 
-    /** Owns the engine. Waits for the device only for votes and for followers that are far behind. */
+    /** Owns the node. Waits for the device only for votes and for followers that are far behind. */
     final Worker worker;
 
     /** Reads and deletes old entries, and writes generations. */
@@ -31,10 +32,14 @@ final class Seat {
     volatile Roster roster;
     volatile boolean isEligible;
 
+    /** Whether a leader has said that this replica is no member, and none has sent it anything since. */
+    volatile boolean isRemoved;
+
+
     private final AtomicReference<LogMark> checkpoint;
     private final RareWarning warnings;
 
-    Seat(Host host, Membership membership, ReplicatedLog.Listener listener) {
+    GroupContext(Host host, Membership membership, ReplicatedLog.Listener listener) {
         this.host = host;
         this.membership = membership;
         this.events =
@@ -42,7 +47,7 @@ final class Seat {
         this.topic = "raft-" + membership.group();
         this.roster = new Roster(Set.copyOf(membership.founders().keySet()), Set.of());
         this.checkpoint = new AtomicReference<>(membership.checkpoint());
-        this.warnings = new RareWarning(host.log());
+        this.warnings = new RareWarning(line -> host.log().write(Level.WARNING, line));
         this.worker = new Worker(newExecutor("nats-raft"));
         this.background = newExecutor("nats-raft-files");
     }
@@ -77,6 +82,14 @@ final class Seat {
     /** A line about this group. */
     String line(String text) {
         return "JetStream cluster group '" + membership.group() + "' " + text;
+    }
+
+    void log(Level level, String text) {
+        host.log().write(level, line(text));
+    }
+
+    long nanos(int ticks) {
+        return host.tuning().nanos(ticks);
     }
 
     void warnRarely(String text) {

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
  * How long a leader waits before it tells its followers of a commit. Meanwhile new entries may take the news along. If nothing is committed
  * in that time, the leader also sends what it has gathered for its slower followers. The worker sets it; any thread reads.
  */
-final class TellPace {
+final class CommitNoticePace {
     static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /** A busy log waits for so many usual answers: one that is only a little late must not end the gathering. */
@@ -25,6 +25,6 @@ final class TellPace {
 
     /** More was committed during the last wait, and the quickest follower takes {@code answerNanos} for an answer. */
     void busy(long answerNanos) {
-        nanos = Math.max(QUIET_NANOS, BUSY_ANSWERS * Math.min(answerNanos, FeedPace.GATHER_NANOS / BUSY_ANSWERS));
+        nanos = Math.max(QUIET_NANOS, BUSY_ANSWERS * Math.min(answerNanos, AppendPace.GATHER_NANOS / BUSY_ANSWERS));
     }
 }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class TellPaceTest {
-    private final TellPace pace = new TellPace();
+class CommitNoticePaceTest {
+    private final CommitNoticePace pace = new CommitNoticePace();
 
     @Test
     void shouldOutlastALateAnswerWhileTheLogIsBusy() {
@@ -22,14 +22,14 @@ class TellPaceTest {
     void shouldNotTellMoreOftenForAQuickFollower() {
         pace.busy(MICROSECONDS.toNanos(100));
 
-        assertThat(pace.nanos()).isEqualTo(TellPace.QUIET_NANOS);
+        assertThat(pace.nanos()).isEqualTo(CommitNoticePace.QUIET_NANOS);
     }
 
     @Test
     void shouldNotWaitLongerThanBlocksAreGatheredIfNoFollowerAnswers() {
         pace.busy(Long.MAX_VALUE);
 
-        assertThat(pace.nanos()).isEqualTo(FeedPace.GATHER_NANOS);
+        assertThat(pace.nanos()).isEqualTo(AppendPace.GATHER_NANOS);
     }
 
     @Test
@@ -38,6 +38,6 @@ class TellPaceTest {
 
         pace.quiet();
 
-        assertThat(pace.nanos()).isEqualTo(TellPace.QUIET_NANOS);
+        assertThat(pace.nanos()).isEqualTo(CommitNoticePace.QUIET_NANOS);
     }
 }

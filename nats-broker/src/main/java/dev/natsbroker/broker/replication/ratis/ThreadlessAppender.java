@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.replication.ratis;
 
 import java.util.Comparator;
-import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer;
@@ -12,42 +11,17 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.AwaitForSignal;
 
-/** What Ratis holds for each follower of a leader. It has no thread: its {@link Feed} runs on the worker. Thread-safe. */
-final class Appender implements LogAppender {
-    private final Engine engine;
+/** A log appender that needs no thread of its own, and so none of the methods by which Ratis's appenders drive themselves. Thread-safe. */
+abstract class ThreadlessAppender implements LogAppender {
+
+    private final RaftServer.Division division;
     private final LeaderState leader;
     private final FollowerInfo follower;
-    private final Feed feed;
-    private volatile boolean isRunning = true;
 
-    Appender(Engine engine, LeaderState leader, FollowerInfo follower) {
-        this.engine = engine;
+    ThreadlessAppender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
+        this.division = division;
         this.leader = leader;
         this.follower = follower;
-        this.feed = new Feed(engine, this);
-    }
-
-    @Override
-    public void start() {
-        engine.leadership.add(feed);
-        engine.execute(feed::start);
-    }
-
-    @Override
-    public boolean isRunning() {
-        return isRunning;
-    }
-
-    @Override
-    public CompletableFuture<?> stopAsync() {
-        isRunning = false;
-        engine.leadership.remove(feed);
-        return CompletableFuture.completedFuture(this);
-    }
-
-    @Override
-    public void notifyLogAppender() {
-        engine.leadership.tellSoon();
     }
 
     @Override
@@ -57,7 +31,7 @@ final class Appender implements LogAppender {
 
     @Override
     public RaftServer.Division getServer() {
-        return engine.division;
+        return division;
     }
 
     @Override

@@ -7,20 +7,24 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
  * Finds old copies of a disk, which have forgotten what they acknowledged and must not vote. Each packet says which {@linkplain Generations
  * generation} its sender has, and which one it remembers of the receiver. Owned by the worker; any thread may send and receive.
  */
-final class Witness {
+final class OldCopyGuard {
     private static final int BUSY_TICKS = 10;
     private static final int IDLE_TICKS = 600;
 
     /** For so long after its start a replica waits for the word of all members, before it takes part in an election without it. */
     private static final int HEARING_TICKS = 10;
 
-    private final Engine engine;
+    private final GroupContext group;
+    private final NodeTasks tasks;
+    private final RaftPeerId self;
+ private final Consumer<RaftPeerId> stampSender;
     private final LogStore store;
     private final Generations generations;
     private volatile List<RaftPeerId> members = List.of();
@@ -29,27 +33,30 @@ final class Witness {
     private long advancedTick = -IDLE_TICKS;
     private long advancedIndex;
 
-    Witness(Engine engine) {
-        this.engine = engine;
-        this.store = engine.store;
+    /** @param stampSender sends a member a packet without content */
+    OldCopyGuard(GroupContext group, NodeTasks tasks, LogStore store, RaftPeerId self, Consumer<RaftPeerId> stampSender) {
+        this.group = group;
+        this.tasks = tasks;
+        this.store = store;
+        this.self = self;
+        this.stampSender = stampSender;
         this.generations = store.generations();
     }
 
-    /** Reads the members from Ratis; needed before the first packet. */
-    void review() {
-        members = Peers.idsOf(engine.division.getRaftConf().getCurrentPeers());
+    /** Needed before the first packet. */
+    void members(List<RaftPeerId> present) {
+        members = present;
     }
 
     /** Without a leader the generation stands still: an old copy that runs alone must not catch up with what the others remember. */
-    void tick() {
-        review();
+    void tick(boolean hasLeader) {
         long tick = ticks;
         ticks = tick + 1;
         int pause = store.durable() == advancedIndex ? IDLE_TICKS : BUSY_TICKS;
-        if (tick - advancedTick >= pause && engine.leader() != null) {
+        if (tick - advancedTick >= pause && hasLeader) {
             advancedTick = tick;
             advancedIndex = store.durable();
-            engine.inBackground(this::advance);
+            tasks.inBackground(this::advance);
         } else if (tick % BUSY_TICKS == 0) {
             announce();
         }
@@ -57,7 +64,7 @@ final class Witness {
 
     private void advance() throws IOException {
         store.advanceGeneration();
-        engine.execute(this::announce);
+        tasks.execute(this::announce);
     }
 
     /** Followers send each other nothing else. */
@@ -67,15 +74,15 @@ final class Witness {
 
     /** Sends a member nothing but a stamp. */
     void tell(RaftPeerId member) {
-        if (members.contains(member) && !member.equals(engine.wire.self())) {
-            engine.wire.send(Packet.Kind.GENERATION, member, List.of());
+        if (members.contains(member) && !member.equals(self)) {
+            stampSender.accept(member);
         }
     }
 
-    /** Whether this replica may vote and count votes: a member that knows better must not be outrun by one that does not. */
-    boolean mayElect() {
+    /** Whether it has heard all members, or waited for them. Before that it must not vote: a member that knows better must not be outrun by one that does not. */
+    boolean hasHeardMembers() {
         return ticks > HEARING_TICKS
-                || members.stream().allMatch(member -> heard.contains(member) || member.equals(engine.wire.self()));
+                || members.stream().allMatch(member -> heard.contains(member) || member.equals(self));
     }
 
     /**
@@ -89,7 +96,7 @@ final class Witness {
     /** Checks and notes the stamp of a packet, before its content has any effect. */
     void received(RaftPeerId from, Stamp stamp) throws DamagedLogException {
         if (stamp.receiver() > generations.own()) {
-            throw new DamagedLogException("the log in " + engine.seat.membership.directory()
+            throw new DamagedLogException("the log in " + group.membership.directory()
                     + " is from an old copy of the disk: it has generation " + generations.own() + ", and server '"
                     + Peers.serverOf(from) + "' has seen " + stamp.receiver());
         }
@@ -101,7 +108,7 @@ final class Witness {
             generations.forget(from.toString());
         }
         if (generations.heard(from.toString(), stamp.sender())) {
-            engine.inBackground(store::saveGenerations);
+            tasks.inBackground(store::saveGenerations);
         }
     }
 }

@@ -4,20 +4,38 @@ import dev.natsbroker.broker.replication.ForgottenException;
 import dev.natsbroker.broker.replication.GroupStatus;
 import dev.natsbroker.broker.replication.LogMark;
 import dev.natsbroker.broker.replication.log.Entry;
+import dev.natsbroker.broker.replication.log.LogStore;
 import dev.natsbroker.broker.replication.log.Outline;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
 
 /**
- * Sends a leader's entries to one follower, without waiting for answers as long as a window has room. After a loss it probes with heartbeats
- * until it knows where the follower's log fits. Owned by the worker; any thread may ask for figures.
+ * The log appender of this transport. It sends a leader's entries to one follower without waiting for answers, as long as a window has room,
+ * and reports the answers to Ratis. After a loss it probes with heartbeats until it knows where the follower's log fits. Owned by the worker;
+ * Ratis starts and stops it, and any thread may ask for figures.
  */
-final class Feed {
+final class PipelinedAppender extends ThreadlessAppender {
+
+    /** What the appenders of a node have in common. */
+    record Parts(
+            GroupContext group,
+            NodeTasks tasks,
+            RatisServer ratis,
+            LogStore store,
+            Wire wire,
+            GroupProgress progress,
+            Followers followers) {}
+
+    /** A call is numbered by the time since then, so that its answer says when it was sent. */
+    private static final long CALL_EPOCH_NANOS = System.nanoTime();
+
     private static final int HEARTBEAT_TICKS = 2;
     private static final int REPEAT_TICKS = 10;
     private static final int REQUEST_BYTES = 256 << 10;
@@ -25,12 +43,20 @@ final class Feed {
 
     private record Sent(long first, long last, int bytes, long nanos) {}
 
-    private final Engine engine;
-    private final Appender appender;
+    private final GroupContext group;
+    private final NodeTasks tasks;
+    private final RatisServer ratis;
+    private final LogStore store;
+    private final Wire wire;
+    private final GroupProgress progress;
+    private final Followers followers;
     private final FollowerInfo follower;
     private final long term;
     private final Queue<Sent> unanswered = new ArrayDeque<>();
-    private final FeedPace pace = new FeedPace(System.nanoTime());
+    private final AppendPace pace = new AppendPace(System.nanoTime());
+    private volatile boolean isRunning = true;
+    private volatile long answeredCall;
+    private long lastCall;
     private int unansweredBytes;
     private long next;
     private boolean isProbing;
@@ -43,14 +69,42 @@ final class Feed {
     private int stuckTicks;
     private int silentTicks;
 
-    Feed(Engine engine, Appender appender) {
-        this.engine = engine;
-        this.appender = appender;
-        this.follower = appender.getFollower();
-        this.term = engine.info().getCurrentTerm();
+    PipelinedAppender(Parts parts, LeaderState leader, FollowerInfo follower) {
+        super(parts.ratis().division(), leader, follower);
+        this.group = parts.group();
+        this.tasks = parts.tasks();
+        this.ratis = parts.ratis();
+        this.store = parts.store();
+        this.wire = parts.wire();
+        this.progress = parts.progress();
+        this.followers = parts.followers();
+        this.follower = follower;
+        this.term = ratis.info().getCurrentTerm();
         this.next = follower.getNextIndex();
-        this.isProbing = !isVoter();
+        this.isProbing = leader.isFollowerBootstrapping(follower);
         follower.setAttemptedToInstallSnapshot(); // Ratis admits nobody before
+    }
+
+    @Override
+    public void start() {
+        followers.add(this);
+    }
+
+    @Override
+    public boolean isRunning() {
+        return isRunning;
+    }
+
+    @Override
+    public CompletableFuture<?> stopAsync() {
+        isRunning = false;
+        followers.remove(this);
+        return CompletableFuture.completedFuture(this);
+    }
+
+    @Override
+    public void notifyLogAppender() {
+        followers.flushSoon();
     }
 
     RaftPeerId id() {
@@ -58,7 +112,7 @@ final class Feed {
     }
 
     boolean isVoter() {
-        return !appender.getLeaderState().isFollowerBootstrapping(follower);
+        return !getLeaderState().isFollowerBootstrapping(follower);
     }
 
     long matched() {
@@ -74,12 +128,23 @@ final class Feed {
         return silentTicks;
     }
 
+    /** How long ago the latest request was sent that the follower has answered. It grants no pre-vote for some time after that. */
+    long heardNanosAgo() {
+        long call = answeredCall;
+        return call == 0 ? Long.MAX_VALUE : System.nanoTime() - CALL_EPOCH_NANOS - call;
+    }
+
+    private long nextCall() {
+        lastCall = Math.max(lastCall + 1, System.nanoTime() - CALL_EPOCH_NANOS);
+        return lastCall;
+    }
+
     GroupStatus.Follower status(long committed) {
         long silentNanos = follower.getLastRpcResponseTime().elapsedTime().toLong(TimeUnit.NANOSECONDS);
         return new GroupStatus.Follower(Peers.serverOf(id()), Math.max(0, committed - matched()), silentNanos);
     }
 
-    void start() {
+    void begin() {
         sendEntries();
         if (isProbing) {
             sendHeartbeat();
@@ -95,7 +160,7 @@ final class Feed {
             sendHeartbeat();
         }
         if (!isVoter()) { // a busy Ratis would never look whether the newcomer has gone
-            appender.getLeaderState().onFollowerSuccessAppendEntries(follower);
+            getLeaderState().onFollowerSuccessAppendEntries(follower);
         }
     }
 
@@ -131,10 +196,10 @@ final class Feed {
     /** Sends what the window has room for. Never waits for the device. */
     void sendEntries() {
         pace.endGathering();
-        for (Outline log = engine.store.outline(); maySend(log); ) {
-            List<Entry> entries = engine.store.recent(next, log.last().index(), REQUEST_BYTES);
+        for (Outline log = store.outline(); maySend(log); ) {
+            List<Entry> entries = store.recent(next, log.last().index(), REQUEST_BYTES);
             if (entries.isEmpty()) {
-                engine.execute(this::sendOldEntries);
+                tasks.execute(this::sendOldEntries);
                 return;
             }
             sendNext(log, entries);
@@ -142,10 +207,10 @@ final class Feed {
     }
 
     private void sendOldEntries() throws IOException {
-        Outline log = engine.store.outline();
+        Outline log = store.outline();
         try {
             if (maySend(log)) {
-                sendNext(log, engine.store.read(next, log.last().index(), REQUEST_BYTES));
+                sendNext(log, store.read(next, log.last().index(), REQUEST_BYTES));
                 sendEntries();
             }
         } catch (ForgottenException e) {
@@ -154,11 +219,17 @@ final class Feed {
     }
 
     private boolean maySend(Outline log) {
-        return appender.isRunning()
+        return isRunning
                 && !isProbing
                 && log.knows(next - 1)
                 && log.knows(next)
-                && unansweredBytes < WINDOW_BYTES;
+                && unansweredBytes < (isCongested() ? REQUEST_BYTES : WINDOW_BYTES);
+    }
+
+    /** On a slow line a full window would delay each answer for longer than the lease that it renews. */
+    private boolean isCongested() {
+        Sent oldest = unanswered.peek();
+        return oldest != null && System.nanoTime() - oldest.nanos() > group.nanos(RatisSettings.LEASE_TICKS);
     }
 
     private void sendNext(Outline log, List<Entry> entries) {
@@ -178,48 +249,49 @@ final class Feed {
 
     /** Tells of the present commit as soon as the follower has its entries. */
     void hurry() {
-        awaitedCommit = engine.seat.events.committed();
+        awaitedCommit = group.events.committed();
         sendEntries();
         tellCommitted(awaitedCommit);
     }
 
     private void sendHeartbeat() {
-        Outline log = engine.store.outline();
+        Outline log = store.outline();
         if (next <= log.base().index()) {
             probeAt(log.base().index() + 1);
         }
-        if (appender.isRunning()) {
+        if (isRunning) {
             send(log.markAt(next - 1), List.of());
         }
     }
 
     private int send(LogMark previous, List<Entry> entries) {
-        long committed = engine.seat.events.committed();
+        long committed = group.events.committed();
         Append request = new Append(
                 term,
-                engine.leadership.nextCall(),
+                nextCall(),
                 committed,
-                engine.oldestCheckpoint,
+                progress.oldestCheckpoint(),
                 previous,
                 acknowledged,
                 isVoter(),
                 entries);
-        engine.wire.send(Packet.Kind.APPEND, id(), request.toParts());
+        wire.send(Packet.Kind.APPEND, id(), request.toParts());
         // A follower takes a commit only as far as it has the entries on disk.
         toldCommitted = Math.min(committed, entries.isEmpty() ? matched() : previous.index() + entries.size());
         idleTicks = 0;
         return request.length();
     }
 
-    void answered(Appended answer) {
-        if (answer.leaderTerm() != term || !appender.isRunning()) {
+    void answered(Appended answer) throws IOException {
+        if (answer.leaderTerm() != term || !isRunning) {
             return;
         }
         if (answer.term() > term) {
-            engine.internals.stepDown(answer.term());
+            followerHasTerm(answer.term());
             return;
         }
         silentTicks = 0;
+        answeredCall = Math.max(answeredCall, answer.call());
         checkpoint = answer.checkpoint();
         follower.updateLastRpcResponseTime();
         acknowledge(Math.max(answer.committed(), answer.fits() ? answer.index() : -1));
@@ -233,8 +305,15 @@ final class Feed {
         tellCommitted(awaitedCommit);
     }
 
+    /** Ratis ignores the term of a server that is being admitted, which would then reject this leader for ever. */
+    private void followerHasTerm(long higherTerm) throws IOException {
+        if (!onFollowerTerm(higherTerm) && isRunning) {
+            ratis.transferLeadership(null, group.nanos(REPEAT_TICKS));
+        }
+    }
+
     private void acknowledge(long index) {
-        Outline log = engine.store.outline();
+        Outline log = store.outline();
         if (index <= matched() || index > log.last().index()) {
             return;
         }
@@ -247,16 +326,12 @@ final class Feed {
         stuckTicks = 0;
         next = Math.max(next, index + 1);
         follower.updateMatchIndex(index);
-        if (!isVoter()) {
-            appender.getLeaderState().onFollowerSuccessAppendEntries(follower);
-        } else if (Math.min(index, engine.store.durable()) > engine.seat.events.committed()) {
-            engine.internals.updateCommit();
-        }
-        engine.leadership.tellSoon();
+        getLeaderState().onFollowerSuccessAppendEntries(follower);
+        followers.flushSoon();
     }
 
     private void goBack(Appended answer) {
-        Outline log = engine.store.outline();
+        Outline log = store.outline();
         probeAt(Math.min(answer.index(), next));
         if (next > log.base().index()) {
             sendHeartbeat();
@@ -265,15 +340,15 @@ final class Feed {
                     log.base().index(),
                     Math.min(
                             answer.checkpoint(),
-                            Math.min(engine.seat.events.committed(), log.last().index())));
-            engine.wire.send(Packet.Kind.BASE, id(), log.baseAt(index).toBytes());
+                            Math.min(group.events.committed(), log.last().index())));
+            wire.send(Packet.Kind.BASE, id(), log.baseAt(index).toBytes());
         }
     }
 
     private void probeAt(long index) {
         next = Math.max(index, matched() + 1);
         isProbing = true;
-        staleCalls = engine.leadership.nextCall();
+        staleCalls = nextCall();
         unanswered.clear();
         unansweredBytes = 0;
         stuckTicks = 0;

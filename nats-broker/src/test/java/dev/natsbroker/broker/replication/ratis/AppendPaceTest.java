@@ -6,8 +6,8 @@ import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class FeedPaceTest {
-    private final FeedPace pace = new FeedPace(0);
+class AppendPaceTest {
+    private final AppendPace pace = new AppendPace(0);
 
     @Test
     void shouldNotHoldTheFirstBlockAfterAQuietTime() {
@@ -21,14 +21,14 @@ class FeedPaceTest {
         pace.sent(0);
         pace.gather(1);
 
-        assertThat(pace.isGathering(FeedPace.GATHER_NANOS - 1)).isTrue();
-        assertThat(pace.isGathering(FeedPace.GATHER_NANOS)).isFalse();
+        assertThat(pace.isGathering(AppendPace.GATHER_NANOS - 1)).isTrue();
+        assertThat(pace.isGathering(AppendPace.GATHER_NANOS)).isFalse();
     }
 
     @Test
     void shouldGatherALimitedNumberOfBytes() {
         pace.sent(0);
-        pace.gather(FeedPace.GATHER_BYTES);
+        pace.gather(AppendPace.GATHER_BYTES);
 
         assertThat(pace.isGathering(0)).isFalse();
     }

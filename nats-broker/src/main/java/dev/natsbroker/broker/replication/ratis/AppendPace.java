@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
  * How quickly a follower answers, and for how long its entries may be gathered. A commit waits only for the quickest followers. The others
  * get the blocks of a busy log several at a time, which saves requests and syncs. Owned by the worker.
  */
-final class FeedPace {
+final class AppendPace {
     static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
     static final int GATHER_BYTES = 1536 << 10;
 
@@ -21,7 +21,7 @@ final class FeedPace {
     private long gatheredBytes;
     private int gatheredBlocks;
 
-    FeedPace(long nowNanos) {
+    AppendPace(long nowNanos) {
         this.gatherEndNanos = nowNanos;
     }
 

@@ -8,23 +8,23 @@ import dev.natsbroker.broker.replication.log.Base;
 import dev.natsbroker.broker.replication.log.DamagedLogException;
 import dev.natsbroker.broker.replication.log.LogDirectory;
 import dev.natsbroker.broker.replication.log.LogStore;
-import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps an engine running: opens the log, sets a damaged one aside, and tries again after a failure. Owned by the worker; any thread may ask. */
-final class Caretaker implements Engine.Keeper {
+/** Keeps a node running: opens the log, sets a damaged one aside, and tries again after a failure. Owned by the worker; any thread may ask. */
+final class Supervisor implements RaftNode.Owner {
     private static final int RETRY_TICKS_MIN = 10;
     private static final int RETRY_TICKS_MAX = 300;
 
-    private final Seat seat;
-    private final ServerLog log;
+    private final GroupContext group;
     private final LogDirectory directory;
-    private volatile @Nullable Engine engine;
+    private volatile @Nullable RaftNode node;
     private volatile @Nullable LogStore store;
     private volatile @Nullable String trouble;
     private @Nullable DamagedLogException damage;
@@ -33,19 +33,18 @@ final class Caretaker implements Engine.Keeper {
     private int retryTicks = RETRY_TICKS_MIN;
     private long failedAtIndex;
 
-    Caretaker(Seat seat) {
-        Host host = seat.host;
-        String owner = "server '" + host.name() + "' in group '" + seat.membership.group() + "'";
-        this.seat = seat;
-        this.log = host.log();
+    Supervisor(GroupContext group) {
+        Host host = group.host;
+        String owner = "server '" + host.name() + "' in group '" + group.membership.group() + "'";
+        this.group = group;
         this.directory = new LogDirectory(
-                host.disk(), seat.membership.directory(), owner, host.tuning().segmentBytes());
-        this.mayFound = seat.membership.isFounding();
+                host.disk(), group.membership.directory(), owner, host.tuning().segmentBytes());
+        this.mayFound = group.membership.isFounding();
     }
 
     @Nullable
-    Engine engine() {
-        return engine;
+    RaftNode node() {
+        return node;
     }
 
     /** The log that was opened last, which can be read even while the replica is out. */
@@ -55,7 +54,7 @@ final class Caretaker implements Engine.Keeper {
     }
 
     GroupStatus status() {
-        Engine running = engine;
+        RaftNode running = node;
         if (running != null) {
             return running.status();
         }
@@ -63,7 +62,7 @@ final class Caretaker implements Engine.Keeper {
         return new GroupStatus(
                 last == null ? 0 : last.vote().term(),
                 null,
-                seat.events.committed(),
+                group.events.committed(),
                 Set.of(),
                 List.of(),
                 trouble,
@@ -89,8 +88,10 @@ final class Caretaker implements Engine.Keeper {
         store = opened;
         mayFound = false;
         RaftStorage scratch = RatisSettings.emptyStorage(directory.path());
-        Engine started = new Engine(seat, opened, this);
-        engine = started;
+        RaftPeerId self = Peers.idOf(group.host.name(), opened.incarnation());
+        Founding.begin(opened, group.membership, self);
+        RaftNode started = new RaftNode(group, opened, self, this);
+        node = started;
         started.start(scratch);
     }
 
@@ -103,13 +104,13 @@ final class Caretaker implements Engine.Keeper {
                 damage = e;
             }
         }
-        seat.events.logLost();
+        group.events.logLost();
         store = null;
         if (damage != null) {
             setAside(damage);
         }
         String founder =
-                mayFound && directory.isUnused() ? seat.membership.founders().get(seat.host.name()) : null;
+                mayFound && directory.isUnused() ? group.membership.founders().get(group.host.name()) : null;
         directory.create(
                 founder != null ? founder : Long.toHexString(UUID.randomUUID().getLeastSignificantBits()));
         return directory.open(Long.MAX_VALUE);
@@ -118,16 +119,18 @@ final class Caretaker implements Engine.Keeper {
     private void setAside(DamagedLogException finding) throws IOException {
         directory.setAside();
         damage = null;
-        log.warn(seat.line("cannot trust its log: " + finding.getMessage()
+        group.log(Level.WARNING, "cannot trust its log: " + finding.getMessage()
                 + ". This server joins again as a new member. Check the disk; " + directory.aside()
-                + " can be deleted once it is admitted"));
+                + " can be deleted once it is admitted");
     }
 
     @Override
-    public void restartAfter(Base base) {
+    public void restart(@Nullable Base base) {
         try {
-            stopEngine();
-            requireNonNull(store).restartAfter(base);
+            stopNode();
+            if (base != null) {
+requireNonNull(store).restartAfter(base);
+}
             stop();
             start();
         } catch (IOException | RuntimeException e) {
@@ -149,8 +152,8 @@ final class Caretaker implements Engine.Keeper {
         if (cause instanceof DiskFullException) {
             giveUpTail();
         }
-        boolean hasProgressed = seat.events.committed() != failedAtIndex;
-        failedAtIndex = seat.events.committed();
+        boolean hasProgressed = group.events.committed() != failedAtIndex;
+        failedAtIndex = group.events.committed();
         retryTicks = hasProgressed ? RETRY_TICKS_MIN : Math.min(2 * retryTicks, RETRY_TICKS_MAX);
         retryAfter(cause instanceof DamagedLogException ? 1 : retryTicks);
     }
@@ -163,9 +166,9 @@ final class Caretaker implements Engine.Keeper {
         }
         try (LogStore reopened = directory.open(full.durable())) {
             store = reopened;
-            reopened.forget(seat.dispensable(), 0);
+            reopened.forget(group.dispensable(), 0);
         } catch (IOException e) {
-            log.debug(seat.line("could not shorten its log: " + e));
+            group.log(Level.DEBUG, "could not shorten its log: " + e);
         }
     }
 
@@ -173,16 +176,16 @@ final class Caretaker implements Engine.Keeper {
         String advice = cause instanceof DiskFullException
                 ? "Free some space"
                 : cause instanceof IOException ? "Check the disk" : "Please report this";
-        String line = seat.line(
+        String line = group.line(
                 "goes on without this server: " + cause + ". " + advice + "; the server tries again by itself");
         if (trouble == null) {
-            log.error(line);
+            group.host.log().write(Level.ERROR, line);
         }
         trouble = line;
     }
 
     private void retryAfter(int ticks) {
-        seat.worker.schedule(this::retry, seat.host.tuning().nanos(ticks));
+        group.worker.schedule(this::retry, group.host.tuning().nanos(ticks));
     }
 
     private void retry() {
@@ -197,27 +200,27 @@ final class Caretaker implements Engine.Keeper {
             start();
             if (trouble != null) {
                 trouble = null;
-                log.info(seat.line("has this server back"));
+                group.log(Level.INFO, "has this server back");
             }
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
             failed(e);
         }
     }
 
-    private void stopEngine() throws IOException {
-        Engine running = engine;
-        engine = null;
+    private void stopNode() throws IOException {
+        RaftNode running = node;
+        node = null;
         if (running != null) {
             running.close();
         }
     }
 
-    @SuppressWarnings("try") // the store is closed even if the engine fails to
+    @SuppressWarnings("try") // the store is closed even if the node fails to
     private void stop() {
         try (LogStore unused = store) {
-            stopEngine();
+            stopNode();
         } catch (IOException | RuntimeException e) {
-            log.warn(seat.line("could not close its log in " + directory.path() + ": " + e + ". Check the disk"));
+            group.log(Level.WARNING, "could not close its log in " + directory.path() + ": " + e + ". Check the disk");
         }
     }
 }

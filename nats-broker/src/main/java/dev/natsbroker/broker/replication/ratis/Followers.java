@@ -1,0 +1,189 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import dev.natsbroker.broker.replication.log.LogStore;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftPeerId;
+
+/**
+ * A leader's appenders together: which of them send a block at once and which batch it, and what a majority of them has heard. Owned by the
+ * worker; Ratis adds and removes the appenders, and any thread may ask for figures.
+ */
+final class Followers {
+
+    private final GroupContext group;
+    private final NodeTasks tasks;
+    private final RatisServer ratis;
+    private final LogStore store;
+    private final GroupProgress progress;
+    private final List<PipelinedAppender> appenders = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean willFlush = new AtomicBoolean();
+    private final CommitNoticePace noticePace = new CommitNoticePace();
+
+    Followers(GroupContext group, NodeTasks tasks, RatisServer ratis, LogStore store, GroupProgress progress) {
+        this.group = group;
+        this.tasks = tasks;
+        this.ratis = ratis;
+        this.store = store;
+        this.progress = progress;
+    }
+
+    void add(PipelinedAppender appender) {
+        appenders.add(appender);
+        tasks.execute(appender::begin);
+    }
+
+    void remove(PipelinedAppender appender) {
+        appenders.remove(appender);
+    }
+
+    Stream<PipelinedAppender> voters() {
+        return appenders.stream().filter(PipelinedAppender::isVoter);
+    }
+
+    Optional<PipelinedAppender> voterOn(String server) {
+        return voters().filter(voter -> Peers.serverOf(voter.id()).equals(server)).findAny();
+    }
+
+    Optional<PipelinedAppender> furthestVoter() {
+        return voters().max(Comparator.comparingLong(PipelinedAppender::matched).thenComparingInt(voter -> -voter.silentTicks()));
+    }
+
+    /** Whether a voter has all but the latest entries on its disk, and answers within {@code nanos}. */
+    boolean hasQuickVoter(long nanos) {
+        long now = System.nanoTime();
+        return voters().anyMatch(voter -> voter.matched() >= store.durable()
+                && voter.answerNanos(now) < nanos
+                && group.nanos(voter.silentTicks()) < nanos);
+    }
+
+    /** Ratis has appended an entry of so many bytes. */
+    void appended(long index, int bytes) {
+        long now = System.nanoTime();
+        for (PipelinedAppender appender : appenders) {
+            if (isNeededForCommit(appender, now)) {
+                appender.sendEntries();
+            } else {
+                appender.gather(index, bytes);
+            }
+        }
+        appenders.forEach(PipelinedAppender::sendIfDue);
+    }
+
+    /** Whether the leader and the quicker followers are no majority. A wrong guess delays a commit until the next {@link #flush}. */
+    private boolean isNeededForCommit(PipelinedAppender appender, long now) {
+        long own = appender.answerNanos(now);
+        int quicker = 0;
+        for (PipelinedAppender other : appenders) {
+            quicker += other.answerNanos(now) < own ? 1 : 0;
+        }
+        return 2 * quicker < appenders.size();
+    }
+
+    void answered(RaftPeerId follower, Appended answer) throws IOException {
+        for (PipelinedAppender appender : appenders) {
+            if (appender.id().equals(follower)) {
+                appender.answered(answer);
+            }
+        }
+    }
+
+    /** Whether a commit may be waiting for this server's own disk; if not, a follower's answer will wake Ratis. For any thread. */
+    boolean mayAwaitLeader() {
+        boolean isAlone = true;
+        boolean isAhead = false;
+        for (PipelinedAppender appender : appenders) {
+            isAlone &= !appender.isVoter();
+            isAhead |= appender.matched() > group.events.committed();
+        }
+        return isAlone || isAhead;
+    }
+
+    /** Sends soon what was batched, and the news of a commit unless entries take it along. For any thread. */
+    void flushSoon() {
+        if (willFlush.compareAndSet(false, true)) {
+            long committed = group.events.committed();
+            tasks.schedule(() -> flush(committed), noticePace.nanos());
+        }
+    }
+
+    private void flush(long committed) {
+        willFlush.set(false);
+        long everywhere = committed;
+        boolean hasAdvanced = group.events.committed() > committed;
+        for (PipelinedAppender appender : appenders) {
+            if (!hasAdvanced) {
+                appender.sendEntries(); // the log is quiet, or a quick follower has stopped
+            }
+            if (appender.sendIfDue()) {
+                appender.tellCommitted(committed);
+            }
+            everywhere = Math.min(everywhere, appender.matched());
+        }
+        store.release(everywhere);
+        if (hasAdvanced) {
+            noticePace.busy(quickestAnswerNanos());
+        } else {
+            noticePace.quiet();
+        }
+        if (group.events.committed() > committed && !appenders.isEmpty()) {
+            flushSoon();
+        }
+    }
+
+    private long quickestAnswerNanos() {
+        long now = System.nanoTime();
+        long quickest = Long.MAX_VALUE;
+        for (PipelinedAppender appender : appenders) {
+            quickest = Math.min(quickest, appender.answerNanos(now));
+        }
+        return quickest;
+    }
+
+    void tick() {
+        appenders.forEach(PipelinedAppender::tick);
+        if (ratis.info().isLeaderReady()) {
+            progress.oldestCheckpoint(
+                    appenders.stream().mapToLong(PipelinedAppender::checkpoint).reduce(group.dispensable(), Math::min));
+        }
+    }
+
+    /** For how many ticks no majority has answered. A member that Ratis is just removing has no appender. */
+    long majoritySilentTicks() {
+        return leastOfMajority(PipelinedAppender::silentTicks, 0);
+    }
+
+    /** How long ago the latest requests were sent that a majority has answered. For any thread. */
+    long majorityHeardNanosAgo() {
+        return leastOfMajority(PipelinedAppender::heardNanosAgo, Long.MAX_VALUE);
+    }
+
+    /** The least value that a majority does not exceed, in both parts of a joint configuration. The leader's own is 0. */
+    private long leastOfMajority(ToLongFunction<PipelinedAppender> value, long withoutAppender) {
+        return Math.max(
+                leastOfMajority(ratis.members(), value, withoutAppender),
+                leastOfMajority(ratis.previousMembers(), value, withoutAppender));
+    }
+
+    private long leastOfMajority(
+            List<RaftPeerId> members, ToLongFunction<PipelinedAppender> value, long withoutAppender) {
+        long[] values = new long[members.size()];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = members.get(i).equals(ratis.self()) ? 0 : withoutAppender;
+            for (PipelinedAppender appender : appenders) {
+                if (appender.id().equals(members.get(i))) {
+                    values[i] = value.applyAsLong(appender);
+                }
+            }
+        }
+        Arrays.sort(values);
+        return values.length == 0 ? 0 : values[values.length / 2];
+    }
+}

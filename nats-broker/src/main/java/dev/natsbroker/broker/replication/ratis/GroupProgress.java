@@ -1,0 +1,50 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import dev.natsbroker.broker.replication.LogMark;
+
+/** What a replica has heard of the rest of its group. The worker writes it; any thread reads. */
+final class GroupProgress {
+
+    /** Ticks are counted, not time, so that a process that was paused reads its messages before it misses its leader. */
+    private static final int LEADER_SILENT_TICKS = RatisSettings.ELECTION_TICKS_MAX + 1;
+
+    private volatile long committedAtLeader = LogMark.START.index();
+    private volatile long oldestCheckpoint = -1;
+    private volatile boolean hasHeardLeader;
+    private volatile int silentTicks;
+
+    void heard(Append fromLeader) {
+        committedAtLeader = fromLeader.committed();
+        oldestCheckpoint = fromLeader.oldestCheckpoint();
+        silentTicks = 0;
+        hasHeardLeader = true;
+    }
+
+    void tick() {
+        int ticks = silentTicks;
+        silentTicks = Math.min(ticks + 1, LEADER_SILENT_TICKS);
+    }
+
+    /** Whether any leader was heard since the start. */
+    boolean hasHeardLeader() {
+        return hasHeardLeader;
+    }
+
+    boolean hearsLeader() {
+        return hasHeardLeader && silentTicks < LEADER_SILENT_TICKS;
+    }
+
+    /** What a leader has said last; a follower that is far behind has much less. */
+    long committedAtLeader() {
+        return committedAtLeader;
+    }
+
+    /** The index of the oldest checkpoint among the members. */
+    long oldestCheckpoint() {
+        return oldestCheckpoint;
+    }
+
+    void oldestCheckpoint(long index) {
+        oldestCheckpoint = index;
+    }
+}

@@ -1,0 +1,94 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftPeerId;
+
+/** Asks Ratis to change the members as the owner wishes, one server at a time. Owned by the worker. */
+final class MembershipChanges {
+    private static final int ASK_TICKS = 3;
+
+    /** A member is replaced only when it has been silent for so long: otherwise two servers with one name would take turns. */
+    private static final int GONE_TICKS = 8;
+
+    private static final int RIVAL_REQUESTS = 10;
+
+    private final GroupContext group;
+    private final RatisServer ratis;
+    private final Wire wire;
+    private final Followers followers;
+    private final Leadership leadership;
+    private CompletableFuture<?> change = CompletableFuture.completedFuture(this);
+    private long ticks;
+    private int rivalRequests;
+
+    MembershipChanges(GroupContext group, RatisServer ratis, Wire wire, Followers followers, Leadership leadership) {
+        this.group = group;
+        this.ratis = ratis;
+        this.wire = wire;
+        this.followers = followers;
+        this.leadership = leadership;
+    }
+
+    void tick(boolean hasLeader) throws IOException {
+        if (mayChange()) {
+            removeOne();
+        } else if (ticks++ % ASK_TICKS == 0 && !hasLeader) {
+            wire.askToJoin(); // also as a member: it may have been removed or replaced while it was away
+        }
+    }
+
+    void asked(RaftPeerId newcomer) throws IOException {
+        String server = Peers.serverOf(newcomer);
+        GroupContext.Roster roster = group.roster;
+        if (!mayChange()
+                || ratis.members().contains(newcomer)
+                || !roster.admitted().contains(server)
+                || roster.removed().contains(server)) {
+            return;
+        }
+        if (!isAlive(server)) {
+            rivalRequests = 0;
+            change(Stream.concat(membersWithout(server), Stream.of(newcomer)), "has admitted server '" + server + "'");
+        } else if (++rivalRequests >= RIVAL_REQUESTS) {
+            group.warnRarely("refuses a second server named '" + server + "': give each server its own server_name");
+        }
+    }
+
+    private boolean isAlive(String server) {
+        return server.equals(group.host.name())
+                || followers
+                        .voterOn(server)
+                        .filter(voter -> voter.silentTicks() < GONE_TICKS)
+                        .isPresent();
+    }
+
+    private void removeOne() throws IOException {
+        Set<String> removed = group.roster.removed();
+        for (String server : removed) {
+            if (followers.voterOn(server).isPresent()) {
+                change(membersWithout(server), "has removed server '" + server + "'");
+                return;
+            }
+        }
+        if (removed.contains(group.host.name()) && ratis.members().size() > 1) {
+            leadership.resign(); // the successor removes it
+        }
+    }
+
+    private boolean mayChange() {
+        return ratis.info().isLeaderReady() && change.isDone();
+    }
+
+    private Stream<RaftPeerId> membersWithout(String server) {
+        return ratis.members().stream().filter(id -> !Peers.serverOf(id).equals(server));
+    }
+
+    /** A change that fails is asked for again. */
+    private void change(Stream<RaftPeerId> members, String news) throws IOException {
+        change = ratis.changeMembers(members.toList()).thenRun(() -> group.log(Level.INFO, news));
+    }
+}

@@ -1,0 +1,96 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Member;
+import java.lang.reflect.Method;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of Ratis that are used although they are not public. Either they plug our log in, for which Ratis has no API, or they get round
+ * a fault that {@code RatisFaultsTest} demonstrates. All are looked up before a replica starts, so a version without one fails every test.
+ */
+enum PrivateMember {
+
+    // Where Ratis keeps its log and its storage, each made on first use.
+    STATE("server.impl.RaftServerImpl", "state"),
+    LOG("server.impl.ServerState", "log"),
+    STORAGE("server.impl.ServerState", "raftStorage"),
+    MEMOIZED_VALUE("util.MemoizedBase", "value"),
+
+    // The callbacks that Ratis gives to its own log.
+    ADD_CONFIGURATION("server.impl.ServerState", "setRaftConf", List.of(LogEntryProto.class)),
+    DROP_CONFIGURATIONS("server.impl.ServerState", "truncate", List.of(long.class)),
+    LOG_FLUSHED("server.impl.RaftServerImpl", "submitUpdateCommitEvent", List.of()),
+
+    // For its faults alone.
+    START_AS_PEER("server.impl.RaftServerImpl", "startAsPeer", List.of(RaftPeerRole.class)),
+    SET_LEADER("server.impl.ServerState", "setLeader", List.of(RaftPeerId.class, Object.class));
+
+    @SuppressWarnings("ImmutableEnumChecker") // not changed after it was made accessible
+    private final AccessibleObject member;
+
+    PrivateMember(String type, String field) {
+        try {
+            this.member = classOf(type).getDeclaredField(field);
+        } catch (ReflectiveOperationException e) {
+            throw unfit(e);
+        }
+        member.setAccessible(true);
+    }
+
+    PrivateMember(String type, String method, List<Class<?>> parameters) {
+        try {
+            this.member = classOf(type).getDeclaredMethod(method, parameters.toArray(Class<?>[]::new));
+        } catch (ReflectiveOperationException e) {
+            throw unfit(e);
+        }
+        member.setAccessible(true);
+    }
+
+    private static Class<?> classOf(String name) throws ClassNotFoundException {
+        return Class.forName("org.apache.ratis." + name);
+    }
+
+    /** The class and the name. */
+    String describe() {
+        var named = (Member) member;
+        return named.getDeclaringClass().getSimpleName() + "." + named.getName();
+    }
+
+    Object get(Object owner) {
+        try {
+            return ((Field) member).get(owner);
+        } catch (IllegalAccessException e) {
+            throw unfit(e);
+        }
+    }
+
+    void set(Object owner, Object value) {
+        try {
+            ((Field) member).set(owner, value);
+        } catch (IllegalAccessException e) {
+            throw unfit(e);
+        }
+    }
+
+    void call(Object owner, @Nullable Object... arguments) {
+        try {
+            ((Method) member).invoke(owner, arguments);
+        } catch (InvocationTargetException e) {
+            throw new IllegalStateException("Ratis failed in " + describe() + ": " + e.getCause(), e);
+        } catch (IllegalAccessException e) {
+            throw unfit(e);
+        }
+    }
+
+    private static IllegalStateException unfit(ReflectiveOperationException cause) {
+        return new IllegalStateException(
+                "The Apache Ratis on the class path does not fit (" + cause + "): use version 3.3.0", cause);
+    }
+}

@@ -1,0 +1,259 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import dev.natsbroker.broker.replication.GroupStatus;
+import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.ReplicatedLog;
+import dev.natsbroker.broker.replication.log.Base;
+import dev.natsbroker.broker.replication.log.LogStore;
+import dev.natsbroker.broker.replication.log.Outline;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.Nullable;
+
+/** One run of a Ratis server on an open log: connects it with the transport, the log and the owner. Owned by the worker. */
+final class RaftNode implements PeerRpc.Sender {
+
+    /** Learns on the worker why a node has ended, and closes it. */
+    interface Owner {
+
+        void failed(Throwable cause);
+
+        /** @param base where the log shall go on; null to keep it */
+        void restart(@Nullable Base base);
+    }
+
+    final NodeTasks tasks;
+    final GroupProgress progress = new GroupProgress();
+    final Followers followers;
+    final Leadership leadership;
+    final Proposals proposals;
+
+    private final GroupContext group;
+    private final LogStore store;
+    private final Owner owner;
+    private final Wire wire;
+    private final OldCopyGuard oldCopies;
+    private final RatisServer ratis;
+    private final LogPlug plug;
+    private final RatisFaults faults;
+    private final Syncer syncer;
+    private final ElectionGate gate;
+    private final VoteRequests voteRequests;
+    private final Voter voter;
+    private final MembershipChanges changes;
+    private boolean areElectionsPaused;
+    private Runnable stopListening = () -> {};
+
+    RaftNode(GroupContext group, LogStore store, RaftPeerId self, Owner owner) throws IOException {
+        RaftGroupId groupId = Peers.groupIdOf(group.membership);
+        this.group = group;
+        this.store = store;
+        this.owner = owner;
+        this.tasks = new NodeTasks(group.worker, group.background, owner::failed);
+        this.oldCopies = new OldCopyGuard(group, tasks, store, self, this::sendStamp);
+        this.wire = new Wire(
+                group.host.network(),
+                group.topic,
+                ProtoUtils.toRaftGroupIdProtoBuilder(groupId).build(),
+                self,
+                oldCopies::stampFor);
+        this.ratis = new RatisServer(
+                self,
+                groupId,
+                RatisSettings.properties(group.host.tuning(), group.membership.directory(), isFirstLeader()),
+                new GroupStateMachine(group.events, this::reviewSoon),
+                new PeerRpc(this));
+        this.plug = new LogPlug(ratis.division());
+        this.faults = new RatisFaults(ratis, plug);
+        this.syncer = new Syncer(group, tasks, store, this::synced);
+        this.gate = new ElectionGate(group, oldCopies, progress, syncer, !Founding.isUntouched(store));
+        this.voteRequests = new VoteRequests(group, ratis, wire, gate);
+        this.voter = new Voter(ratis, faults, store, wire, gate, progress);
+        this.followers = new Followers(group, tasks, ratis, store, progress);
+        this.proposals = new Proposals(ratis, store, group.events, followers);
+        this.leadership = new Leadership(group, tasks, ratis, wire, followers, syncer);
+        this.changes = new MembershipChanges(group, ratis, wire, followers, leadership);
+    }
+
+    void start(RaftStorage scratch) throws IOException {
+        Outline outline = store.outline();
+        LogMark checkpoint = group.checkpoint();
+        group.events.committed(outline.contains(checkpoint) ? checkpoint.index() : outline.base().index());
+        RaftLog log = new StoredRaftLog(ratis.division(), store, syncer, plug, group.events, tasks);
+        log.open(group.events.committed(), entry -> {});
+        plug.install(log, scratch);
+        outline.members().values().forEach(plug::addConfiguration);
+        oldCopies.members(ratis.members());
+        syncer.start();
+        ratis.start();
+        faults.voteWhileBeingAdmitted();
+        var appends = new AppendHandler(group, ratis, store, wire, progress, this::restart);
+        var receiver = new PacketReceiver(group, tasks, ratis, oldCopies, gate, appends, followers, voter, voteRequests, changes);
+        stopListening = group.host.network().listen(group.topic, receiver);
+        tasks.execute(this::tick);
+    }
+
+    void close() throws IOException {
+        tasks.stop();
+        stopListening.run();
+        group.events.deposed();
+        syncer.stop();
+        ratis.close();
+    }
+
+    private void restart(@Nullable Base base) {
+        if (tasks.stop()) {
+            owner.restart(base);
+        }
+    }
+
+    private void tick() throws IOException {
+        if (!isFitToGoOn()) {
+            restart(null);
+            return;
+        }
+        boolean hasLeader = leader() != null;
+        progress.tick();
+        voter.tick();
+        followers.tick();
+        review();
+        proposals.writeWaiting();
+        changes.tick(hasLeader);
+        oldCopies.members(ratis.members());
+        oldCopies.tick(hasLeader);
+        tasks.schedule(this::tick, group.nanos(1));
+    }
+
+    /**
+     * Ratis shuts down when it stands for election and finds that it is no member, but this replica has to vote and to ask for its admission.
+     * So one that knows it stands for nothing. One that became a candidate meanwhile would stay so, without an election.
+     */
+    private boolean isFitToGoOn() throws IOException {
+        boolean isMember = ratis.isMember();
+        if (!ratis.info().isAlive()) {
+            if (isMember && !group.isRemoved) {
+                throw new IllegalStateException("Ratis has shut down");
+            }
+            return false;
+        }
+        if (areElectionsPaused != isMember) {
+            return true;
+        }
+        areElectionsPaused = !isMember;
+        ratis.pauseElections(areElectionsPaused);
+        return areElectionsPaused || !ratis.info().isCandidate();
+    }
+
+    /** Acts on a change of the replica's role or eligibility. For any thread. */
+    void reviewSoon() {
+        tasks.execute(this::review);
+    }
+
+    private void review() throws IOException {
+        leadership.review();
+        // Neither can disturb a leader: the second one stands for the earliest term that has any.
+        boolean needsNoTimeout = ratis.isAlone() || (isFirstLeader() && Founding.isUntouched(store));
+        if (needsNoTimeout && group.isEligible && ratis.info().isFollower()) {
+            ratis.startElection(StartLeaderElectionRequestProto.newBuilder()
+                    .setServerRequest(wire.address(ratis.self(), ratis.self()))
+                    .setLeaderLastEntry(Protos.of(store.outline().last()))
+                    .build());
+        }
+    }
+
+    private boolean isFirstLeader() {
+        return group.host.name().equals(group.membership.firstLeader());
+    }
+
+    // What follows is for any thread.
+
+    @Override
+    public LogAppender newAppender(LeaderState leader, FollowerInfo follower) {
+        var parts = new PipelinedAppender.Parts(group, tasks, ratis, store, wire, progress, followers);
+        return new PipelinedAppender(parts, leader, follower);
+    }
+
+    @Override
+    public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+        return voteRequests.ask(request);
+    }
+
+    @Override
+    public void requestTakeOver(StartLeaderElectionRequestProto request) {
+        leadership.sendTakeOver(request);
+    }
+
+    private void sendStamp(RaftPeerId member) {
+        wire.send(Packet.Kind.GENERATION, member, List.of());
+    }
+
+    private void synced() {
+        if (ratis.info().isLeader() && followers.mayAwaitLeader()) {
+            plug.flushed();
+        }
+    }
+
+    LogStore store() {
+        return store;
+    }
+
+    /** See {@link ReplicatedLog#lease}. */
+    Duration lease() {
+        long left = group.nanos(RatisSettings.LEASE_TICKS) - followers.majorityHeardNanosAgo();
+        return ratis.info().isLeader() && left > 0 ? Duration.ofNanos(left) : Duration.ZERO;
+    }
+
+    /** The name of the server that leads, if it has been heard of lately. */
+    @Nullable
+    String leader() {
+        if (ratis.info().isLeader()) {
+            return group.host.name();
+        }
+        RaftPeerId leader = ratis.info().getLeaderId();
+        return leader != null && progress.hearsLeader() ? Peers.serverOf(leader) : null;
+    }
+
+    GroupStatus status() {
+        long committed = Math.max(group.events.committed(), progress.committedAtLeader());
+        Set<String> voters = voters();
+        String leader = leader();
+        String trouble = leader != null || voters.contains(group.host.name())
+                ? null
+                : group.line("has not admitted this server yet: start a majority of its other members");
+        List<GroupStatus.Follower> others = followers.voters().map(follower -> follower.status(committed)).toList();
+        return new GroupStatus(ratis.info().getCurrentTerm(), leader, committed, voters, others, trouble, stored());
+    }
+
+    private Set<String> voters() {
+        List<RaftPeerId> before = ratis.previousMembers();
+        boolean isBeingAdmitted = !before.isEmpty() && !before.contains(ratis.self());
+        Set<String> voters = new TreeSet<>();
+        for (RaftPeerId member : ratis.members()) {
+            String name = Peers.serverOf(member);
+            if (!name.equals(group.host.name()) || (member.equals(ratis.self()) && !isBeingAdmitted)) {
+                voters.add(name);
+            }
+        }
+        return voters;
+    }
+
+    private GroupStatus.Stored stored() {
+        Outline outline = store.outline();
+        String votedFor = Peers.serverOf(RaftPeerId.valueOf(store.vote().candidate()));
+        return new GroupStatus.Stored(outline.base().index() + 1, outline.last(), store.bytes(), votedFor);
+    }
+}

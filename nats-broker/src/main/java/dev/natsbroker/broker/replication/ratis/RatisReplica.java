@@ -1,0 +1,178 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import dev.natsbroker.broker.replication.CommittedBlocks;
+import dev.natsbroker.broker.replication.GroupStatus;
+import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.ReplicatedLog;
+import dev.natsbroker.broker.replication.log.LogStore;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** A replica as its owner sees it: passes each call to the thread and the node that it is for. Thread-safe. */
+final class RatisReplica implements ReplicatedLog {
+    /** Ends a hand-over whose node has ended meanwhile. */
+    private static final int HAND_OVER_TICKS_MAX = 50;
+
+    private final GroupContext group;
+    private final Supervisor supervisor;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+
+    RatisReplica(GroupContext group) {
+        this.group = group;
+        this.supervisor = new Supervisor(group);
+    }
+
+    void open() throws IOException {
+        try {
+            await(supervisor::open);
+        } catch (CompletionException e) {
+            close();
+            throw new IOException(
+                    group.line("cannot open its log in " + group.membership.directory() + ": " + e.getCause()), e);
+        }
+    }
+
+    @Override
+    public void propose(long term, byte[] block) {
+        RaftNode node = supervisor.node();
+        if (node != null) {
+            node.tasks.execute(() -> group.events.leads(term), () -> node.proposals.propose(term, block));
+        }
+    }
+
+    @Override
+    public CompletableFuture<CommittedBlocks> read(LogMark after, int bytesMax) {
+        LogStore store = supervisor.store();
+        long committed = store == null ? -1 : Math.min(group.events.committed(), store.durable());
+        if (store == null || after.index() >= committed) {
+            return CompletableFuture.completedFuture(new CommittedBlocks(List.of(), after));
+        }
+        store.release(after.index());
+        CompletableFuture<CommittedBlocks> piece = new CompletableFuture<>();
+        read(store::recent, after, committed, bytesMax, piece);
+        if (!piece.isDone()) {
+            group.background.execute(() -> read(store::read, after, committed, bytesMax, piece));
+            if (isClosed.get()) {
+                piece.completeExceptionally(new IllegalStateException(group.line("is closed")));
+            }
+        }
+        return piece;
+    }
+
+    private void read(
+            Blocks.Source source,
+            LogMark after,
+            long committed,
+            int bytesMax,
+            CompletableFuture<CommittedBlocks> piece) {
+        RaftNode node = supervisor.node();
+        try {
+            CommittedBlocks blocks = Blocks.read(source, after, committed, bytesMax);
+            if (blocks != null) {
+                piece.complete(blocks);
+            }
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            if (e instanceof IOException && node != null) {
+                node.tasks.fail(new IOException(e.getMessage(), e)); // the next opening finds out whether it is damage
+            }
+            piece.completeExceptionally(e);
+        }
+    }
+
+    @Override
+    public void tellCommitted(String server) {
+        RaftNode node = supervisor.node();
+        if (node != null) {
+            node.tasks.execute(() -> true, () -> node.followers.voterOn(server).ifPresent(PipelinedAppender::hurry));
+        }
+    }
+
+    @Override
+    public void checkpointed(LogMark mark) {
+        group.checkpointed(mark);
+        RaftNode node = supervisor.node();
+        if (node != null) {
+            group.background.execute(() -> forget(node));
+        }
+    }
+
+    private void forget(RaftNode node) {
+        try {
+            node.store().forget(group.dispensable(), group.host.tuning().tailBytes());
+            // The tail is for members that lack it, and for a repair from an older checkpoint than this one.
+            // If neither can occur, its files are the cheapest place for the next entries.
+            node.store().forget(Math.min(group.dispensable(), node.progress.oldestCheckpoint()), 0);
+        } catch (IOException | RuntimeException e) {
+            node.tasks.fail(e);
+        }
+    }
+
+    @Override
+    public void eligible(boolean isEligible) {
+        group.isEligible = isEligible;
+        RaftNode node = supervisor.node();
+        if (node != null) {
+            node.reviewSoon();
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> handOver(String server) {
+        RaftNode node = supervisor.node();
+        if (node == null) {
+            return CompletableFuture.failedFuture(new IllegalStateException(group.line("is not led by this server")));
+        }
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        node.tasks.execute(() -> node.leadership.handOver(server).whenComplete((nothing, failure) -> {
+            if (failure == null || server.equals(node.leader())) {
+                done.complete(null);
+            } else {
+                done.completeExceptionally(failure instanceof CompletionException ? failure.getCause() : failure);
+                node.tasks.execute(node.proposals::writeWaiting);
+            }
+        }));
+        return done.orTimeout(group.nanos(HAND_OVER_TICKS_MAX), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public void members(Set<String> servers, Set<String> removed) {
+        group.roster = new GroupContext.Roster(Set.copyOf(servers), Set.copyOf(removed));
+    }
+
+    @Override
+    public Duration lease() {
+        RaftNode node = supervisor.node();
+        return node == null ? Duration.ZERO : node.lease();
+    }
+
+    @Override
+    public GroupStatus status() {
+        return isClosed.get() ? GroupStatus.UNKNOWN : supervisor.status();
+    }
+
+    @Override
+    public void close() {
+        if (isClosed.compareAndSet(false, true)) {
+            await(supervisor::close);
+            group.worker.shutdown();
+            group.background.shutdown();
+        }
+    }
+
+    private void await(NodeTasks.Task task) {
+        Runnable unchecked = () -> {
+            try {
+                task.run();
+            } catch (IOException e) {
+                throw new CompletionException(e);
+            }
+        };
+        CompletableFuture.runAsync(unchecked, group.worker).join();
+    }
+}

@@ -1,0 +1,83 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+
+/** Carries a candidate's requests for votes, for each of which a thread of Ratis waits, and passes the replies on as they are. Thread-safe. */
+final class VoteRequests {
+
+    /** Ratis waits for the end of an election before it follows a leader, so that end has to be noticed soon. */
+    private static final int POLLS_A_TICK = 10;
+
+    private final GroupContext group;
+    private final RatisServer ratis;
+    private final Wire wire;
+    private final ElectionGate gate;
+    private final Map<Long, BlockingQueue<RequestVoteReplyProto>> open = new ConcurrentHashMap<>();
+
+    /** Ratis counts from 0 in each process, so that a late reply could pass for a new one. */
+    private final AtomicLong calls = new AtomicLong(ThreadLocalRandom.current().nextLong());
+
+    VoteRequests(GroupContext group, RatisServer ratis, Wire wire, ElectionGate gate) {
+        this.group = group;
+        this.ratis = ratis;
+        this.wire = wire;
+        this.gate = gate;
+    }
+
+    /** Waits until the voter replies or Ratis ends the round. */
+    RequestVoteReplyProto ask(RequestVoteRequestProto request) throws IOException {
+        long call = calls.incrementAndGet();
+        BlockingQueue<RequestVoteReplyProto> reply = new LinkedBlockingQueue<>();
+        open.put(call, reply);
+        try {
+            var numbered = request.getServerRequest().toBuilder().setCallId(call);
+            return await(request.toBuilder().setServerRequest(numbered).build(), reply);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("The election is over");
+        } finally {
+            open.remove(call);
+        }
+    }
+
+    /** Asks again and again, less and less often, because the voter may just be starting. */
+    private RequestVoteReplyProto await(RequestVoteRequestProto request, BlockingQueue<RequestVoteReplyProto> replies)
+            throws IOException, InterruptedException {
+        RaftPeerId voter = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
+        int polls = 0;
+        while (ratis.info().isAlive() && ratis.info().isCandidate() && !gate.isSuspended()) {
+            boolean mayAsk = gate.mayAskForVotes();
+            if (mayAsk && (polls % POLLS_A_TICK == 0 || Integer.bitCount(polls) == 1)) {
+                wire.send(Packet.Kind.VOTE, voter, request.toByteArray());
+            }
+            polls = mayAsk ? polls + 1 : 0;
+            RequestVoteReplyProto reply = replies.poll(group.nanos(1) / POLLS_A_TICK, TimeUnit.NANOSECONDS);
+            if (reply != null) {
+                return reply;
+            }
+        }
+        throw new IOException("No vote from " + voter);
+    }
+
+    void replied(RequestVoteReplyProto reply) {
+        Queue<RequestVoteReplyProto> waiting = open.remove(reply.getServerReply().getCallId());
+        if (waiting != null) {
+            if (reply.getShouldShutdown()) {
+                group.isRemoved = true;
+            }
+            waiting.add(reply);
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.log.LogStore;
+import java.io.IOException;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.protocol.RaftPeerId;
+
+/** Passes other members' requests about elections to Ratis. Owned by the worker. */
+final class Voter {
+
+    private final RatisServer ratis;
+    private final RatisFaults faults;
+    private final LogStore store;
+    private final Wire wire;
+    private final ElectionGate gate;
+    private final GroupProgress progress;
+
+    Voter(RatisServer ratis, RatisFaults faults, LogStore store, Wire wire, ElectionGate gate, GroupProgress progress) {
+        this.ratis = ratis;
+        this.faults = faults;
+        this.store = store;
+        this.wire = wire;
+        this.gate = gate;
+        this.progress = progress;
+    }
+
+    void vote(RaftPeerId candidate, RequestVoteRequestProto request) throws IOException {
+        if (!hasMissedAdmission(candidate, request)) {
+            reply(candidate, request);
+            return;
+        }
+        gate.suspend(true);
+        if (cannotWin()) { // or else the candidate's next request finds it so
+            faults.acceptCandidate(candidate);
+            try {
+                reply(candidate, request);
+            } finally {
+                faults.forgetCandidate();
+            }
+        }
+    }
+
+    private void reply(RaftPeerId candidate, RequestVoteRequestProto request) throws IOException {
+        RequestVoteReplyProto reply = ratis.requestVote(request);
+        if (request.getPreVote() && reply.getServerReply().getSuccess()) {
+            faults.forgetLeaderAfterPreVote();
+        }
+        wire.send(Packet.Kind.VOTED, candidate, reply.toByteArray());
+    }
+
+    /** A replica that needs no vote but its own has missed nothing. */
+    private boolean hasMissedAdmission(RaftPeerId candidate, RequestVoteRequestProto request) {
+        LogMark own = store.outline().last();
+        TermIndexProto other = request.getCandidateLastEntry();
+        boolean isBehind = other.getTerm() == own.term() ? other.getIndex() > own.index() : other.getTerm() > own.term();
+        List<RaftPeerId> alone = List.of(ratis.self());
+        return isBehind
+                && !ratis.members().contains(candidate)
+                && !ratis.members().equals(alone)
+                && !ratis.previousMembers().equals(alone)
+                && !ratis.info().isLeader()
+                && !progress.hearsLeader();
+    }
+
+    /** While the gate is suspended: no election of this replica is under way that has votes, or may get some. */
+    private boolean cannotWin() {
+        return ratis.info().isFollower() || !ratis.isMember();
+    }
+
+    /** An election that may have begun with a provisional member has to be over before this replica asks for votes again. */
+    void tick() {
+        if (gate.isSuspended() && !(ratis.info().isCandidate() && ratis.isMember())) {
+            gate.suspend(false);
+        }
+    }
+
+    /** The leader transfers its leadership to this replica. */
+    void takeOver(RaftPeerId leader, StartLeaderElectionRequestProto request) throws IOException {
+        if (gate.mayAskForVotes() && ratis.isMember() && leader.equals(ratis.info().getLeaderId())) {
+            ratis.startElection(request);
+        }
+    }
+}
