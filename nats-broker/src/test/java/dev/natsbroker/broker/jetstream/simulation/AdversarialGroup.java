@@ -170,10 +170,7 @@ final class AdversarialGroup {
         holders.forEach(member -> member.stored.last = last());
         proposed.clear();
         leader = null;
-        world.at(world.nanoTime() + (tellsLate ? world.random.nextLong(2_000_000_000L) : 0), () -> {
-            old.believesItLeads = false;
-            old.listener.deposed();
-        });
+        world.at(world.nanoTime() + (tellsLate ? world.random.nextLong(2_000_000_000L) : 0), old::depose);
     }
 
     private void commitNext() {
@@ -230,6 +227,13 @@ final class AdversarialGroup {
             return !isClosed && server.isAlive() && !server.isPaused();
         }
 
+        void depose() {
+            if (believesItLeads) {
+                believesItLeads = false;
+                listener.deposed();
+            }
+        }
+
         void askForCheckpoint(long index) {
             if (index != asked) {
                 asked = index;
@@ -254,6 +258,9 @@ final class AdversarialGroup {
                 return CompletableFuture.completedFuture(new CommittedBlocks(List.of(), after));
             }
             int end = (int) Math.min(known, after.index() + 1 + world.random.nextInt(20));
+            while (end < known && committed.get(end).block == null) {
+                end++;
+            }
             List<ByteBuffer> blocks = committed.subList((int) after.index() + 1, end + 1).stream()
                     .map(Entry::block)
                     .filter(Objects::nonNull)
@@ -314,10 +321,13 @@ final class AdversarialGroup {
                     .filter(other -> leader == this && other != this)
                     .map(other -> new GroupStatus.Follower(other.server.name, last() - other.stored.last, 0))
                     .toList();
+            boolean hearsLeader = leader != null && reaches(this, leader);
+            boolean isAdmitted = voters.contains(server.name) && !unadmitted.contains(server.name);
+            boolean hearsOfCommits = hearsLeader && isAdmitted && !server.isLagging;
             return new GroupStatus(
                     term,
-                    leader != null && reaches(this, leader) ? leader.server.name : null,
-                    known,
+                    hearsLeader ? leader.server.name : null,
+                    hearsOfCommits && asked > stored.last ? last() : known,
                     stored.last < 0 || unadmitted.contains(server.name) ? Set.of() : Set.copyOf(voters), // a member learns them from its log
                     followers,
                     null,
@@ -327,6 +337,10 @@ final class AdversarialGroup {
         @Override
         public void close() {
             isClosed = true;
+            if (leader == this) {
+                endTerm(false);
+            }
+            depose();
         }
     }
 }

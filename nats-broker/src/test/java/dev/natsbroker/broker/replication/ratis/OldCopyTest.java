@@ -130,7 +130,7 @@ class OldCopyTest {
 
         group.commit("last");
         group.awaitEverywhere("first", "acknowledged", "last");
-        TestMember third = group.add("s2", false);
+        TestMember third = group.add("s2");
         group.members.forEach(member -> member.log.members(Set.of("s0", "s1", "s2"), Set.of()));
         group.await("a third member", third::votes);
         restartUntilHeard();

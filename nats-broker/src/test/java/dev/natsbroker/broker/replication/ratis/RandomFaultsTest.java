@@ -2,9 +2,10 @@ package dev.natsbroker.broker.replication.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.replication.LogMark;
-import dev.natsbroker.broker.runtime.Seeds;
+import dev.natsbroker.broker.replication.RaftInvariants;
+import dev.natsbroker.broker.replication.log.Entry;
+import dev.natsbroker.broker.runtime.Sweep;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,17 +16,17 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** The seed chooses the faults; the threads add their own chance. */
+/** The seed chooses the faults; the threads add their own chance. {@link RaftInvariants} are checked with each event. */
 @Tag("full")
 class RandomFaultsTest {
     private static final int ROUNDS = 12;
 
-    private final long seed = Seeds.chosen();
-    private final Random random = new Random(seed);
+    @TempDir
+    Path directory;
+
     private final Map<String, CompletableFuture<LogMark>> proposed = new LinkedHashMap<>();
+    private Random random;
     private TestGroup group;
 
     @AfterEach
@@ -33,10 +34,10 @@ class RandomFaultsTest {
         group.close();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {3, 5})
-    void shouldKeepEveryConfirmedBlockInOneOrder(int size, @TempDir Path directory) {
-        group = new TestGroup(directory, size);
+    @Sweep(6)
+    void shouldKeepEveryConfirmedBlockInOneOrder(long seed) {
+        random = new Random(seed * 0x9E3779B97F4A7C15L);
+        group = new TestGroup(directory, seed % 2 == 0 ? 5 : 3);
 
         for (int round = 0; round < ROUNDS; round++) {
             proposeSome();
@@ -51,6 +52,7 @@ class RandomFaultsTest {
         List<String> blocks = proposalsOf(group.member(0));
         proposed.values().removeIf(outcome -> outcome.join() == null);
         assertThat(blocks).as("seed " + seed).doesNotHaveDuplicates();
+        assertThat(group.invariants.blockCount()).isGreaterThan(ROUNDS);
         blocks.forEach(proposed::remove);
         assertThat(proposed.keySet()).as("confirmed but lost with seed " + seed).isEmpty();
         for (TestMember member : group.members) {
@@ -72,7 +74,8 @@ class RandomFaultsTest {
         for (int i = 0; i < 10; i++) {
             for (TestMember member : group.members) {
                 String name = "block " + proposed.size();
-                proposed.put(name, member.propose(name + " ".repeat(random.nextInt(2000))));
+                int padding = random.nextInt(random.nextInt(100) == 0 ? 3 * Entry.BYTES_MAX : 2000);
+ proposed.put(name, member.propose(name + " ".repeat(padding)));
             }
         }
     }
@@ -80,7 +83,7 @@ class RandomFaultsTest {
     private void causeFault() {
         TestMember any = group.member(random.nextInt(group.members.size()));
         String leader = group.leader().name;
-        switch (random.nextInt(9)) {
+        switch (random.nextInt(11)) {
             case 0 -> group.network.isolate(leader);
             case 1 ->
                 group.network.isolate(
@@ -92,6 +95,13 @@ class RandomFaultsTest {
             case 5 -> cutPower(group.members);
             case 6 -> cutPower(List.of(group.leader()));
             case 7 -> replaceDisk(any);
+            case 8 -> {
+                TestMember resigning = group.leader();
+                resigning.log.eligible(false);
+                proposeSome();
+                resigning.log.eligible(true);
+            }
+            case 9 -> group.network.lose((from, to) -> from.equals(leader) && to.equals(any.name));
             default -> group.network.heal();
         }
     }
@@ -99,6 +109,7 @@ class RandomFaultsTest {
     /** The replicas run on until they are closed, but nobody hears what they promise or confirm after their disks were copied. */
     private void cutPower(List<TestMember> members) {
         group.network.lose((from, to) -> true);
+        members.forEach(TestMember::leaveInvariants);
         proposed.values().forEach(outcome -> outcome.complete(null));
         members.forEach(member -> member.disk = member.disk.image(true));
         members.forEach(member -> member.log.close());
@@ -108,9 +119,11 @@ class RandomFaultsTest {
 
     private void replaceDisk(TestMember member) {
         group.network.heal();
-        member.disk = new SimulatedDisk(random.nextLong());
-        group.reopen(member);
-        group.await("the admission", member::votes);
+        group.wipe(member);
+        group.await("the admission", () -> {
+            proposeSome(); // large blocks meet the new configuration
+            return member.votes();
+        });
         // Until both steps of the change are committed, the lost member still counts as a fault.
         group.commit("round");
         long index = group.commit("round").index();

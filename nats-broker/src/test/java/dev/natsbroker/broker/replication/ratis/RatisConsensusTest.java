@@ -1,18 +1,18 @@
 package dev.natsbroker.broker.replication.ratis;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.disk.SimulatedDisk;
-import dev.natsbroker.broker.replication.ForgottenException;
 import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.ReplicatedLogContract;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,143 +20,36 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("full")
-class RatisConsensusTest {
+class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
+
     @TempDir
     Path directory;
 
-    private TestGroup group;
-
-    @AfterEach
-    void close() {
-        group.close();
-    }
-
-    private void found(int size) {
-        group = new TestGroup(directory, size);
-        group.commit("first");
-        group.awaitEverywhere("first");
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 5})
-    void shouldKeepBlocksOfAnySizeOverARestart(int size) {
-        found(size);
-        String large = "0123456".repeat(200_000);
-        group.commit(large);
-        group.commit("");
-
-        group.members.forEach(member -> member.log.close());
-        group.members.forEach(group::reopen);
-        group.commit("last");
-
-        group.awaitEverywhere("first", large, "", "last");
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {3, 5})
-    void shouldBringABusyLogToEverybodyWhicheverFollowerFallsSilent(int size) {
-        found(size);
-        List<String> blocks = new ArrayList<>(List.of("first"));
-
-        for (TestMember silent : group.members.subList(1, size)) {
-            group.network.isolate(silent.name);
-            for (int i = 0; i < 20; i++) {
-                String block = "block" + blocks.size();
-                group.commit(block);
-                blocks.add(block);
-            }
-        }
-        group.network.heal();
-
-        group.awaitEverywhere(blocks.toArray(String[]::new));
+    @Override
+    protected TestGroup newGroup(int size) {
+        return new TestGroup(directory, size);
     }
 
     @Test
-    void shouldIgnoreABlockOfAnotherTerm() {
-        found(3);
-
-        group.leader().log.propose(0, "stale".getBytes(UTF_8));
-        group.commit("last");
-
-        group.awaitEverywhere("first", "last");
-    }
-
-    @Test
-    void shouldDeposeALeaderWithoutQuorumAndDropItsBlocks() {
+    void shouldDropTheBlocksThatALeaderHasSentToNobody() {
         found(3);
         TestMember old = group.leader();
+        group.isolate(old.name);
 
-        group.network.isolate(old.name);
         assertThat(old.propose("lost").join()).isNull();
-        group.commit("last");
-        group.network.heal();
 
+        group.commit("last");
+        group.heal();
         group.awaitEverywhere("first", "last");
     }
 
     @Test
-    void shouldDeposeABusyLeaderThatAMinorityAnswers() {
-        found(5);
-        TestMember old = group.leader();
-
-        group.network.isolate(old.name, old.name.equals("s4") ? "s3" : "s4");
-
-        group.await("its end", () -> old.propose("lost").isDone() && !old.leads());
-    }
-
-    @Test
-    void shouldHandOver() {
-        found(3);
-
-        for (TestMember successor : List.of(group.member(1), group.member(2), group.member(0))) {
-            group.await("the hand-over", () -> handsOverTo(successor) && group.leader() == successor);
-            group.commit(successor.name);
-        }
-
-        group.awaitEverywhere("first", "s1", "s2", "s0");
-    }
-
-    private boolean handsOverTo(TestMember successor) {
-        return group.leader()
-                .log
-                .handOver(successor.name)
-                .handle((done, failure) -> failure == null)
-                .join();
-    }
-
-    @Test
-    void shouldBeLedOnlyByWhoIsEligible() {
-        found(3);
-        TestMember leader = group.leader();
-
-        leader.log.eligible(false);
-        group.await("a successor", () -> !leader.leads() && group.leader() != leader);
-        CompletableFuture<Void> back = group.leader().log.handOver(leader.name);
-        group.commit("last");
-
-        group.await("the refusal", back::isCompletedExceptionally);
-        group.awaitEverywhere("first", "last");
-    }
-
-    @Test
-    void shouldGrowAndLetTheFounderGo() {
+    void shouldSayThatItIsNotAdmitted() {
         found(1);
-        group.add("s1", false);
-        group.add("s2", false);
-        TestMember stranger = group.add("stranger", false);
 
-        group.members.forEach(member -> member.log.members(Set.of("s0", "s1", "s2"), Set.of()));
-        awaitVoters("s0", "s1", "s2");
-        group.members.forEach(member -> member.log.members(Set.of("s1", "s2"), Set.of("s0")));
-        awaitVoters("s1", "s2");
-        group.commit("last");
+        TestMember stranger = group.add("stranger");
 
-        group.awaitBlocks(group.member(2), "first", "last");
         assertThat(stranger.log.status().trouble()).contains("has not admitted this server");
-    }
-
-    private void awaitVoters(String... names) {
-        group.await("the voters", () -> group.leader().log.status().voters().equals(Set.of(names)));
     }
 
     @Test
@@ -199,53 +92,6 @@ class RatisConsensusTest {
             group.commit("more");
             assertThat(forgetsAfter(group.member(0), mark)).isFalse();
         }
-    }
-
-    private static boolean forgetsAfter(TestMember member, LogMark mark) {
-        member.checkpoint(mark);
-        return member.log
-                .read(LogMark.START, 1)
-                .handle((piece, failure) -> failure instanceof ForgottenException)
-                .join();
-    }
-
-    @Test
-    void shouldGoOnAfterACopiedCheckpoint() {
-        found(3);
-        TestMember late = group.member(2);
-        late.log.close();
-        IntStream.range(0, 10).forEach(i -> group.commit("x".repeat(500_000)));
-        LogMark mark = group.commit("checkpoint");
-        for (TestMember member : group.members.subList(0, 2)) {
-            group.await("forgetting", () -> forgetsAfter(member, mark));
-        }
-
-        group.reopen(late);
-        group.await("the demand", () -> late.neededCheckpoint > 0);
-        group.await("news of how much it lacks", () -> late.log.status().committed() >= mark.index());
-        late.checkpoint(mark);
-        group.commit("last");
-
-        group.awaitEverywhere("last");
-        group.reopen(late);
-        group.awaitEverywhere("last");
-        assertThat(late.neededCheckpoint).isLessThanOrEqualTo(mark.index());
-    }
-
-    @Test
-    void shouldNotCountAServerThatHasLostItsDiskUntilItIsAdmitted() {
-        found(3);
-        group.member(0).log.close();
-        TestMember empty = group.member(2);
-        empty.disk = new SimulatedDisk(0);
-
-        group.reopen(empty);
-        assertThat(group.member(1).propose("first").join()).isNull();
-        assertThat(empty.votes()).isFalse();
-        group.reopen(group.member(0));
-
-        group.await("the admission", empty::votes);
-        group.awaitEverywhere("first");
     }
 
     @ParameterizedTest
@@ -314,10 +160,85 @@ class RatisConsensusTest {
     }
 
     @Test
+    void shouldPassTheLeadershipOnWhileItsDiskHangs() {
+        found(3);
+        TestMember hanging = group.leader();
+        CompletableFuture<Void> diskAnswers = new CompletableFuture<>();
+        hanging.disk.observe(diskAnswers::join);
+
+        try {
+            group.commit("last");
+            assertThat(group.leader()).isNotSameAs(hanging);
+        } finally {
+            diskAnswers.complete(null);
+        }
+
+        group.awaitEverywhere("first", "last");
+    }
+
+    @Test
+    void shouldElectALeaderWithAMemberThatHasMissedTheAdmissionOfTheOthers() {
+        found(3);
+        group.member(2).log.close();
+        List<TestMember> newcomers = List.of(group.add("s3"), group.add("s4"));
+        group.members.forEach(member -> member.log.members(Set.of("s0", "s1", "s2", "s3", "s4"), Set.of()));
+        group.await("the admissions", () -> newcomers.stream().allMatch(TestMember::votes));
+        long index = group.commit("missed").index();
+        group.await("the block", () -> newcomers.stream().allMatch(member -> member.hasCommitted(index)));
+        group.members.subList(0, 2).forEach(member -> member.log.close());
+
+        group.reopen(group.member(2));
+
+        group.commit("last");
+        group.awaitBlocks(group.member(2), "first", "missed", "last");
+    }
+
+    @Test
+    void shouldElectALeaderWithAFounderThatWasAwayFromTheStart() {
+        group = new TestGroup(directory, 3, 2);
+        group.commit("first");
+        group.awaitBlocks(group.member(1), "first");
+        group.member(0).log.close();
+
+        group.heal();
+
+        group.commit("last");
+        group.awaitBlocks(group.member(2), "first", "last");
+    }
+
+    @Test
+    void shouldAdmitAMemberAgainThatWasRemovedWhileItWasAway() {
+        found(3);
+        TestMember away = group.member(2);
+        group.isolate(away.name);
+        group.members.forEach(member -> member.log.members(Set.of("s0", "s1"), Set.of("s2")));
+        group.await("the removal", () -> !group.member(0).log.status().voters().contains("s2"));
+        group.commit("missed");
+        AtomicBoolean isTold = new AtomicBoolean();
+        group.network.endOf(away.name).listen("raft-group", (from, message) -> isTold.compareAndSet(false, isShutdown(message)));
+        group.heal();
+        group.await("the end of its candidacy", isTold::get);
+
+        group.members.forEach(member -> member.log.members(Set.of("s0", "s1", "s2"), Set.of()));
+
+        group.awaitEverywhere("first", "missed");
+        assertThat(away.lines).isEmpty();
+    }
+
+    private static boolean isShutdown(byte[] message) {
+        Packet packet = Packet.read(message);
+        try {
+            return packet.kind() == Packet.Kind.VOTED && RequestVoteReplyProto.parseFrom(packet.body()).getShouldShutdown();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
     void shouldRefuseASecondServerWithTheSameName() {
         found(1);
 
-        TestMember twin = group.add("s0", false);
+        TestMember twin = group.add("s0");
 
         group.await("the warning", () -> group.member(0).hasLogged("refuses a second server named 's0'"));
         assertThat(twin.votes()).isFalse();
