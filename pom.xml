@@ -27,6 +27,8 @@
   </scm>
 
   <modules>
+    <module>nats-broker-spi</module>
+    <module>nats-broker-raft</module>
     <module>nats-broker</module>
     <module>nats-spring</module>
     <module>nats-autoconfigure</module>
@@ -63,7 +65,7 @@
     <spring-cloud.version>2025.1.5</spring-cloud.version>
     <apiguardian.version>1.1.2</apiguardian.version>
     <bcrypt.version>0.10.2</bcrypt.version>
-    <!-- RatisInternals names members of this version that are not public: read it before you raise this. -->
+    <!-- PrivateMember names members of this version that are not public: read it before you raise this. -->
     <ratis.version>3.3.0</ratis.version>
     <salty-coffee.version>1.1.1</salty-coffee.version>
     <!-- The version of the Boot BOM; named here because its exclusions are ours. -->
@@ -132,6 +134,16 @@
       <dependency>
         <groupId>dev.natsbroker</groupId>
         <artifactId>nats-broker</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.natsbroker</groupId>
+        <artifactId>nats-broker-spi</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.natsbroker</groupId>
+        <artifactId>nats-broker-raft</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

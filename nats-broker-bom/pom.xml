@@ -20,6 +20,16 @@
       </dependency>
       <dependency>
         <groupId>dev.natsbroker</groupId>
+        <artifactId>nats-broker-spi</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.natsbroker</groupId>
+        <artifactId>nats-broker-raft</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.natsbroker</groupId>
         <artifactId>nats-broker-test</artifactId>
         <version>${project.version}</version>
       </dependency>

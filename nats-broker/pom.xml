@@ -16,6 +16,15 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.natsbroker</groupId>
+      <artifactId>nats-broker-spi</artifactId>
+    </dependency>
+    <!-- Only a server with JetStream in a cluster loads it. Not optional: programs written against 0.2.0 do not name it. -->
+    <dependency>
+      <groupId>dev.natsbroker</groupId>
+      <artifactId>nats-broker-raft</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.projectreactor.netty</groupId>
       <artifactId>reactor-netty-http</artifactId>
     </dependency>
@@ -48,11 +57,6 @@
     <dependency>
       <groupId>software.pando.crypto</groupId>
       <artifactId>salty-coffee</artifactId>
-    </dependency>
-    <!-- Only a server with JetStream in a cluster loads Ratis. -->
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-server</artifactId>
     </dependency>
     <!-- Only BrokerMeters needs it: whoever has a meter registry has the library, too. -->
     <dependency>
@@ -123,7 +127,6 @@
               <sourceFileInclude>dev/natsbroker/broker/*.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/config/*.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/config/conf/*.java</sourceFileInclude>
-              <sourceFileInclude>dev/natsbroker/broker/disk/*.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/monitoring/meters/*.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/runtime/*.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/jetstream/info/ApiStats.java</sourceFileInclude>
@@ -152,6 +155,14 @@
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
         <configuration>
+          <!-- Beside this module's jar: the package disk was released as a part of it. -->
+          <newVersions>
+            <newVersion>
+              <file>
+                <path>${project.basedir}/../nats-broker-spi/target/nats-broker-spi-${project.version}.jar</path>
+              </file>
+            </newVersion>
+          </newVersions>
           <parameter>
             <!-- The packages and types that @API does not call internal; PublicApiTest compares. A package does not include those below it. -->
             <includeExclusively>true</includeExclusively>

@@ -84,6 +84,9 @@ final class JetStreamService implements JetStreamView {
             throws IOException {
         log.info("Starting JetStream");
         BrokerOptions options = broker.options();
+        if (options.hasJetStreamCluster()) {
+            Replication.requireRaftModule();
+        }
         BrokerClock clock = broker.clock();
         List<LoopContext> loops = broker.loops();
         ServerNames names = new ServerNames(

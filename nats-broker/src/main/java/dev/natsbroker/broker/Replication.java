@@ -42,6 +42,21 @@ final class Replication implements AutoCloseable {
         this.consensus = new RatisConsensus(broker.serverName(), network, operatorLogOf(log), tuning, disk);
     }
 
+    /** Fails the start before anything is opened if the application has excluded the module that a cluster needs. */
+    static void requireRaftModule() {
+        try {
+            Class.forName(
+                    "dev.natsbroker.broker.replication.ratis.RatisConsensus",
+                    false,
+                    Replication.class.getClassLoader());
+        } catch (ClassNotFoundException e) {
+            throw new IllegalStateException(
+                    "JetStream in a cluster needs dev.natsbroker:nats-broker-raft, which is not on the class path:"
+                            + " remove its exclusion from the build, or run JetStream on a single server",
+                    e);
+        }
+    }
+
     private static OperatorLog operatorLogOf(ServerLog log) {
         return (level, text) -> {
             switch (level) {

@@ -1,6 +1,11 @@
 package dev.natsbroker.broker.runtime;
 
-/** Takes a lock that a library has chosen. Nothing of the broker's own is guarded by a monitor. */
+/**
+ * Takes a lock that a library has chosen.
+ *
+ * @deprecated the broker does not use it; write {@code synchronized}
+ */
+@Deprecated(since = "0.3.0")
 public final class ForeignLock {
 
     private ForeignLock() {}

@@ -68,7 +68,7 @@ final class PackageTable {
         row("json", "text");
         row("jwt", "auth", "config", "disk", "json", "message", "subject", "runtime", "text");
         row("disk");
-        row("replication", "runtime");
+        row("replication");
         row(
                 "replication.network",
                 "replication",
@@ -79,8 +79,8 @@ final class PackageTable {
                 "message",
                 "subject",
                 "runtime");
-        row("replication.log", "replication", "disk", "runtime");
-        row("replication.ratis", "replication.log", "replication", "disk", "runtime");
+        row("replication.log", "replication", "disk");
+        row("replication.ratis", "replication.log", "replication", "disk");
         row("lane", "message", "runtime");
         row("jetstream.model", "json", "subject", "runtime", "text");
         row("jetstream.info", "jetstream.model", "json");

@@ -25,7 +25,10 @@ class PublicApiTest {
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages(PackageTable.BASE);
 
-    private static final String POM = SourceTree.read(Path.of("pom.xml"));
+    private static final Set<String> ENGINE_MODULES = Set.of("nats-broker", "nats-broker-spi", "nats-broker-raft");
+
+    private static final String POM =
+            SourceTree.read(Path.of("pom.xml")) + SourceTree.read(Path.of("../nats-broker-spi/pom.xml"));
 
     @Test
     void shouldSayOfEveryPackageWhetherItIsApi() {
@@ -76,7 +79,7 @@ class PublicApiTest {
     void shouldCompareAllOfTheOtherLibrariesWithTheReleases() {
         // given
         List<Path> libraries = elements(SourceTree.read(Path.of("../nats-broker-bom/pom.xml")), "artifactId")
-                .filter(name -> !name.equals("nats-broker"))
+                .filter(name -> !ENGINE_MODULES.contains(name))
                 .map(name -> Path.of("..", name))
                 .filter(module -> module.resolve("src/main/java").toFile().isDirectory())
                 .toList();

@@ -74,7 +74,8 @@ final class InvariantListener implements ReplicatedLog.Listener {
     }
 
     private void advance(long index) {
-        invariants.require(isIgnored || index >= committed, server + "'s commit falls from " + committed + " to " + index);
+        invariants.require(
+                isIgnored || index >= committed, server + "'s commit falls from " + committed + " to " + index);
         committed = index;
         readOn();
     }

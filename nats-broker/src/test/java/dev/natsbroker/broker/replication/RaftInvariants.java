@@ -51,7 +51,9 @@ public final class RaftInvariants {
             require(known.equals(block), server + " has another block " + count + " before " + piece.end());
         }
         Integer known = blockCountsByIndex.putIfAbsent(piece.end().index(), count);
-        require(known == null || known == count, server + " has " + count + " blocks up to " + piece.end() + ", not " + known);
+        require(
+                known == null || known == count,
+                server + " has " + count + " blocks up to " + piece.end() + ", not " + known);
     }
 
     private void requireSameTerm(String server, LogMark mark) {

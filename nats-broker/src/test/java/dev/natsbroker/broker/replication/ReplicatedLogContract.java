@@ -214,7 +214,9 @@ public abstract class ReplicatedLogContract<M extends LogOwner, G extends GroupO
                 }
                 outcomes.put(round + "." + i, leader.propose(round + "." + i));
             }
-            outcomes.keySet().stream().filter(block -> outcomeOf(outcomes.get(block)) != null).forEach(confirmed::add);
+            outcomes.keySet().stream()
+                    .filter(block -> outcomeOf(outcomes.get(block)) != null)
+                    .forEach(confirmed::add);
         }
         long end = group.commit("last").index();
         group.await("the end", () -> group.member(0).hasCommitted(end));
@@ -223,21 +225,31 @@ public abstract class ReplicatedLogContract<M extends LogOwner, G extends GroupO
         assertThat(blocks).containsSubsequence(confirmed);
         for (int round = 0; round < 6; round++) {
             String start = round + ".";
-            List<String> ofRound = blocks.stream().filter(block -> block.startsWith(start)).toList();
-            assertThat(ofRound).as("a prefix").isEqualTo(IntStream.range(0, ofRound.size()).mapToObj(i -> start + i).toList());
+            List<String> ofRound =
+                    blocks.stream().filter(block -> block.startsWith(start)).toList();
+            assertThat(ofRound)
+                    .as("a prefix")
+                    .isEqualTo(IntStream.range(0, ofRound.size())
+                            .mapToObj(i -> start + i)
+                            .toList());
         }
     }
 
     @Test
     void shouldElectNoOtherLeaderWithinALease() {
         found(3);
-        group.await("a lease", () -> group.commit("last") != null && !group.leader().log.lease().isZero());
+        group.await(
+                "a lease",
+                () -> group.commit("last") != null
+                        && !group.leader().log.lease().isZero());
         M old = group.leader();
         long term = old.term();
 
         group.isolate(old.name);
 
-        group.await("a successor", () -> group.members.stream().anyMatch(other -> other != old && other.leads() && other.term() > term));
+        group.await(
+                "a successor",
+                () -> group.members.stream().anyMatch(other -> other != old && other.leads() && other.term() > term));
         assertThat(old.log.lease()).isZero();
     }
 }

@@ -116,7 +116,9 @@ final class AdversarialGroup {
 
     private List<Member> quorumOf(Member member) {
         return members.values().stream()
-                .filter(other -> voters.contains(other.server.name) && !unadmitted.contains(other.server.name) && reaches(member, other))
+                .filter(other -> voters.contains(other.server.name)
+                        && !unadmitted.contains(other.server.name)
+                        && reaches(member, other))
                 .toList();
     }
 
@@ -328,7 +330,9 @@ final class AdversarialGroup {
                     term,
                     hearsLeader ? leader.server.name : null,
                     hearsOfCommits && asked > stored.last ? last() : known,
-                    stored.last < 0 || unadmitted.contains(server.name) ? Set.of() : Set.copyOf(voters), // a member learns them from its log
+                    stored.last < 0 || unadmitted.contains(server.name)
+                            ? Set.of()
+                            : Set.copyOf(voters), // a member learns them from its log
                     followers,
                     null,
                     new GroupStatus.Stored(stored.forgotten + 1, new LogMark(0, stored.last), 0, ""));

@@ -27,7 +27,9 @@ class AdversarialGroupTest extends ReplicatedLogContract<LogOwner, AdversarialGr
 
     @Override
     protected Group newGroup(int size) {
-        return new Group(new World(seed), IntStream.range(0, size).mapToObj(i -> "s" + i).collect(Collectors.toCollection(TreeSet::new)));
+        return new Group(
+                new World(seed),
+                IntStream.range(0, size).mapToObj(i -> "s" + i).collect(Collectors.toCollection(TreeSet::new)));
     }
 
     static final class Group extends GroupOfLogs<LogOwner> {
@@ -77,7 +79,9 @@ class AdversarialGroupTest extends ReplicatedLogContract<LogOwner, AdversarialGr
         @Override
         public void await(String what, BooleanSupplier condition) {
             for (int step = 0; !condition.getAsBoolean(); step++) {
-                assertThat(step).as(() -> "steps until " + what + ": " + members).isLessThan(6_000);
+                assertThat(step)
+                        .as(() -> "steps until " + what + ": " + members)
+                        .isLessThan(6_000);
                 world.runFor(Duration.ofMillis(10));
             }
         }

@@ -75,7 +75,7 @@ class RandomFaultsTest {
             for (TestMember member : group.members) {
                 String name = "block " + proposed.size();
                 int padding = random.nextInt(random.nextInt(100) == 0 ? 3 * Entry.BYTES_MAX : 2000);
- proposed.put(name, member.propose(name + " ".repeat(padding)));
+                proposed.put(name, member.propose(name + " ".repeat(padding)));
             }
         }
     }

@@ -215,7 +215,9 @@ class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
         group.await("the removal", () -> !group.member(0).log.status().voters().contains("s2"));
         group.commit("missed");
         AtomicBoolean isTold = new AtomicBoolean();
-        group.network.endOf(away.name).listen("raft-group", (from, message) -> isTold.compareAndSet(false, isShutdown(message)));
+        group.network
+                .endOf(away.name)
+                .listen("raft-group", (from, message) -> isTold.compareAndSet(false, isShutdown(message)));
         group.heal();
         group.await("the end of its candidacy", isTold::get);
 
@@ -228,7 +230,8 @@ class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
     private static boolean isShutdown(byte[] message) {
         Packet packet = Packet.read(message);
         try {
-            return packet.kind() == Packet.Kind.VOTED && RequestVoteReplyProto.parseFrom(packet.body()).getShouldShutdown();
+            return packet.kind() == Packet.Kind.VOTED
+                    && RequestVoteReplyProto.parseFrom(packet.body()).getShouldShutdown();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -71,13 +71,17 @@ class RatisFaultsTest implements PeerRpc.Sender {
         RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, new PeerRpcType());
         RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
-        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.valueOf(LOYALTY.toMillis(), TimeUnit.MILLISECONDS));
-        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.valueOf(20, TimeUnit.DAYS)); // it stays a follower
+        RaftServerConfigKeys.Rpc.setTimeoutMin(
+                properties, TimeDuration.valueOf(LOYALTY.toMillis(), TimeUnit.MILLISECONDS));
+        RaftServerConfigKeys.Rpc.setTimeoutMax(
+                properties, TimeDuration.valueOf(20, TimeUnit.DAYS)); // it stays a follower
         server = RaftServer.newBuilder()
                 .setServerId(VOTER)
-                .setGroup(RaftGroup.valueOf(GROUP, Stream.of(members).map(Peers::peerOf).toList()))
+                .setGroup(RaftGroup.valueOf(
+                        GROUP, Stream.of(members).map(Peers::peerOf).toList()))
                 .setStateMachine(new BaseStateMachine())
-                .setProperties(properties).setOption(RaftStorage.StartupOption.RECOVER)
+                .setProperties(properties)
+                .setOption(RaftStorage.StartupOption.RECOVER)
                 .setParameters(PeerRpcType.parametersOf(new PeerRpc(this)))
                 .build();
         server.start();
@@ -121,11 +125,18 @@ class RatisFaultsTest implements PeerRpc.Sender {
     @Test
     void shouldNotVoteWhileItIsBeingAdmitted() throws IOException {
         start();
-        Entry joint = new Entry(1, 0, Entry.MEMBERS, ByteBuffer.wrap(RaftConfigurationProto.newBuilder()
-                .addAllOldPeers(ProtoUtils.toRaftPeerProtos(Stream.of(LEADER, BETTER).map(Peers::peerOf).toList()))
-                .addAllPeers(ProtoUtils.toRaftPeerProtos(Stream.of(LEADER, BETTER, VOTER).map(Peers::peerOf).toList()))
-                .build()
-                .toByteArray()));
+        Entry joint = new Entry(
+                1,
+                0,
+                Entry.MEMBERS,
+                ByteBuffer.wrap(RaftConfigurationProto.newBuilder()
+                        .addAllOldPeers(ProtoUtils.toRaftPeerProtos(
+                                Stream.of(LEADER, BETTER).map(Peers::peerOf).toList()))
+                        .addAllPeers(ProtoUtils.toRaftPeerProtos(Stream.of(LEADER, BETTER, VOTER)
+                                .map(Peers::peerOf)
+                                .toList()))
+                        .build()
+                        .toByteArray()));
         server.appendEntries(AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(from(LEADER))
                 .setLeaderTerm(1)
@@ -136,7 +147,8 @@ class RatisFaultsTest implements PeerRpc.Sender {
 
         start();
 
-        assertThat(Peers.idsOf(server.getDivision(GROUP).getRaftConf().getCurrentPeers())).contains(VOTER);
+        assertThat(Peers.idsOf(server.getDivision(GROUP).getRaftConf().getCurrentPeers()))
+                .contains(VOTER);
         assertThatThrownBy(() -> grantsPreVote(BETTER, 0)).isInstanceOf(ServerNotReadyException.class);
     }
 

@@ -49,11 +49,13 @@ final class Followers {
     }
 
     Optional<PipelinedAppender> voterOn(String server) {
-        return voters().filter(voter -> Peers.serverOf(voter.id()).equals(server)).findAny();
+        return voters().filter(voter -> Peers.serverOf(voter.id()).equals(server))
+                .findAny();
     }
 
     Optional<PipelinedAppender> furthestVoter() {
-        return voters().max(Comparator.comparingLong(PipelinedAppender::matched).thenComparingInt(voter -> -voter.silentTicks()));
+        return voters().max(Comparator.comparingLong(PipelinedAppender::matched)
+                .thenComparingInt(voter -> -voter.silentTicks()));
     }
 
     /** Whether a voter has all but the latest entries on its disk, and answers within {@code nanos}. */

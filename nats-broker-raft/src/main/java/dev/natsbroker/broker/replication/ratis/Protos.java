@@ -51,7 +51,10 @@ final class Protos {
         var configuration = RaftConfigurationProto.newBuilder();
         members.forEach(member -> configuration.addPeers(Peers.peerOf(member).getRaftPeerProto()));
         return new Entry(
-                place.term(), place.index(), Entry.MEMBERS, ByteBuffer.wrap(configuration.build().toByteArray()));
+                place.term(),
+                place.index(),
+                Entry.MEMBERS,
+                ByteBuffer.wrap(configuration.build().toByteArray()));
     }
 
     /** The id of a write, unique by {@code number}. It is all that Ratis passes on to the log beside the data, so it carries the entry's tag. */

@@ -68,8 +68,8 @@ final class Syncer {
         isStopped = true;
         wake();
         if (thread.isAlive()) {
- ended.join();
- }
+            ended.join();
+        }
     }
 
     private void run() {

@@ -12,14 +12,14 @@ import org.apache.ratis.protocol.RaftPeerId;
  * Begins each founder's log with the entry that a leader of term 1 would write: the founders. Ratis does not count the vote of an empty log, in
  * case it was lost, so a founder that was away from the start could not help to elect a leader. A log that was lost belongs to another member.
  */
-final class Founding {
+final class FirstEntry {
 
     private static final LogMark FIRST = new LogMark(1, 0);
 
-    private Founding() {}
+    private FirstEntry() {}
 
     /** Does nothing unless the log is a founder's, and empty. Waits for the device. */
-    static void begin(LogStore store, Membership membership, RaftPeerId self) throws IOException {
+    static void write(LogStore store, Membership membership, RaftPeerId self) throws IOException {
         List<RaftPeerId> founders = Peers.foundersOf(membership);
         if (store.outline().last().equals(LogMark.START) && founders.contains(self)) {
             store.vote(new Vote(FIRST.term(), ""));

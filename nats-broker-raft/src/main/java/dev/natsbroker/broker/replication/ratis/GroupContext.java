@@ -35,7 +35,6 @@ final class GroupContext {
     /** Whether a leader has said that this replica is no member, and none has sent it anything since. */
     volatile boolean isRemoved;
 
-
     private final AtomicReference<LogMark> checkpoint;
     private final RareWarning warnings;
 

@@ -72,7 +72,8 @@ final class VoteRequests {
     }
 
     void replied(RequestVoteReplyProto reply) {
-        Queue<RequestVoteReplyProto> waiting = open.remove(reply.getServerReply().getCallId());
+        Queue<RequestVoteReplyProto> waiting =
+                open.remove(reply.getServerReply().getCallId());
         if (waiting != null) {
             if (reply.getShouldShutdown()) {
                 group.isRemoved = true;

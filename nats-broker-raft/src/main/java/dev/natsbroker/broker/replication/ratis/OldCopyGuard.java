@@ -24,7 +24,7 @@ final class OldCopyGuard {
     private final GroupContext group;
     private final NodeTasks tasks;
     private final RaftPeerId self;
- private final Consumer<RaftPeerId> stampSender;
+    private final Consumer<RaftPeerId> stampSender;
     private final LogStore store;
     private final Generations generations;
     private volatile List<RaftPeerId> members = List.of();
@@ -34,7 +34,8 @@ final class OldCopyGuard {
     private long advancedIndex;
 
     /** @param stampSender sends a member a packet without content */
-    OldCopyGuard(GroupContext group, NodeTasks tasks, LogStore store, RaftPeerId self, Consumer<RaftPeerId> stampSender) {
+    OldCopyGuard(
+            GroupContext group, NodeTasks tasks, LogStore store, RaftPeerId self, Consumer<RaftPeerId> stampSender) {
         this.group = group;
         this.tasks = tasks;
         this.store = store;

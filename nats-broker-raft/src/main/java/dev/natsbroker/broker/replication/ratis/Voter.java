@@ -57,7 +57,8 @@ final class Voter {
     private boolean hasMissedAdmission(RaftPeerId candidate, RequestVoteRequestProto request) {
         LogMark own = store.outline().last();
         TermIndexProto other = request.getCandidateLastEntry();
-        boolean isBehind = other.getTerm() == own.term() ? other.getIndex() > own.index() : other.getTerm() > own.term();
+        boolean isBehind =
+                other.getTerm() == own.term() ? other.getIndex() > own.index() : other.getTerm() > own.term();
         List<RaftPeerId> alone = List.of(ratis.self());
         return isBehind
                 && !ratis.members().contains(candidate)
@@ -81,7 +82,9 @@ final class Voter {
 
     /** The leader transfers its leadership to this replica. */
     void takeOver(RaftPeerId leader, StartLeaderElectionRequestProto request) throws IOException {
-        if (gate.mayAskForVotes() && ratis.isMember() && leader.equals(ratis.info().getLeaderId())) {
+        if (gate.mayAskForVotes()
+                && ratis.isMember()
+                && leader.equals(ratis.info().getLeaderId())) {
             ratis.startElection(request);
         }
     }

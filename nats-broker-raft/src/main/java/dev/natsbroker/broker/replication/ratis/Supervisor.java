@@ -89,7 +89,7 @@ final class Supervisor implements RaftNode.Owner {
         mayFound = false;
         RaftStorage scratch = RatisSettings.emptyStorage(directory.path());
         RaftPeerId self = Peers.idOf(group.host.name(), opened.incarnation());
-        Founding.begin(opened, group.membership, self);
+        FirstEntry.write(opened, group.membership, self);
         RaftNode started = new RaftNode(group, opened, self, this);
         node = started;
         started.start(scratch);
@@ -119,9 +119,11 @@ final class Supervisor implements RaftNode.Owner {
     private void setAside(DamagedLogException finding) throws IOException {
         directory.setAside();
         damage = null;
-        group.log(Level.WARNING, "cannot trust its log: " + finding.getMessage()
-                + ". This server joins again as a new member. Check the disk; " + directory.aside()
-                + " can be deleted once it is admitted");
+        group.log(
+                Level.WARNING,
+                "cannot trust its log: " + finding.getMessage()
+                        + ". This server joins again as a new member. Check the disk; " + directory.aside()
+                        + " can be deleted once it is admitted");
     }
 
     @Override
@@ -129,8 +131,8 @@ final class Supervisor implements RaftNode.Owner {
         try {
             stopNode();
             if (base != null) {
-requireNonNull(store).restartAfter(base);
-}
+                requireNonNull(store).restartAfter(base);
+            }
             stop();
             start();
         } catch (IOException | RuntimeException e) {

@@ -56,7 +56,9 @@ final class Proposals {
         Blocks.Part part = proposal.parts.get(before);
         CompletableFuture<RaftClientReply> reply;
         try {
-            reply = ratis.write(Protos.callId(++writes, part.tag()), new Write(proposal, UnsafeByteOperations.unsafeWrap(part.data())));
+            reply = ratis.write(
+                    Protos.callId(++writes, part.tag()),
+                    new Write(proposal, UnsafeByteOperations.unsafeWrap(part.data())));
         } catch (ServerNotReadyException hasShutDown) {
             return false;
         }

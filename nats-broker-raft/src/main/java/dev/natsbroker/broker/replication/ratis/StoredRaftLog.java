@@ -41,8 +41,12 @@ final class StoredRaftLog extends RaftLogBase {
     private final Map<Long, LogEntryProto> ownWrites = new ConcurrentHashMap<>();
 
     /** Takes the log for committed as far as {@code events} do. */
-    StoredRaftLog(RaftServer.Division division, LogStore store, Syncer syncer, LogPlug plug, Events events, NodeTasks tasks) {
-        super(division.getMemberId(), events::committed, division.getRaftServer().getProperties());
+    StoredRaftLog(
+            RaftServer.Division division, LogStore store, Syncer syncer, LogPlug plug, Events events, NodeTasks tasks) {
+        super(
+                division.getMemberId(),
+                events::committed,
+                division.getRaftServer().getProperties());
         this.store = store;
         this.syncer = syncer;
         this.plug = plug;
@@ -91,7 +95,7 @@ final class StoredRaftLog extends RaftLogBase {
     protected CompletableFuture<Long> truncateImpl(long index) {
         if (index < getNextIndex()) {
             ownWrites.keySet().removeIf(own -> own >= index);
-syncer.dropFrom(index);
+            syncer.dropFrom(index);
             try {
                 store.truncate(index);
             } catch (IOException e) {

@@ -54,7 +54,8 @@ final class AppendHandler {
         long committed = group.events.committed(); // later it might be that of a later leader's log
         return ratis.appendEntries(request.toProto(wire.address(leader, wire.self())))
                 .thenAccept(reply -> {
-                    Appended answer = Appended.of(request, reply, committed, group.checkpoint().index());
+                    Appended answer = Appended.of(
+                            request, reply, committed, group.checkpoint().index());
                     wire.send(Packet.Kind.APPENDED, leader, answer.toBytes());
                 });
     }
@@ -69,7 +70,8 @@ final class AppendHandler {
 
     /** The leader has forgotten the entries up to {@code base}. The owner's checkpoints take the place of Raft's snapshots. */
     void continueAfter(RaftPeerId leader, Base base) {
-        boolean isStale = base.index() <= group.events.committed() || store.outline().contains(base.mark());
+        boolean isStale =
+                base.index() <= group.events.committed() || store.outline().contains(base.mark());
         if (isStale || !leader.equals(ratis.info().getLeaderId())) {
             return;
         }

@@ -80,7 +80,7 @@ final class RaftNode implements PeerRpc.Sender {
         this.plug = new LogPlug(ratis.division());
         this.faults = new RatisFaults(ratis, plug);
         this.syncer = new Syncer(group, tasks, store, this::synced);
-        this.gate = new ElectionGate(group, oldCopies, progress, syncer, !Founding.isUntouched(store));
+        this.gate = new ElectionGate(group, oldCopies, progress, syncer, !FirstEntry.isUntouched(store));
         this.voteRequests = new VoteRequests(group, ratis, wire, gate);
         this.voter = new Voter(ratis, faults, store, wire, gate, progress);
         this.followers = new Followers(group, tasks, ratis, store, progress);
@@ -92,7 +92,10 @@ final class RaftNode implements PeerRpc.Sender {
     void start(RaftStorage scratch) throws IOException {
         Outline outline = store.outline();
         LogMark checkpoint = group.checkpoint();
-        group.events.committed(outline.contains(checkpoint) ? checkpoint.index() : outline.base().index());
+        group.events.committed(
+                outline.contains(checkpoint)
+                        ? checkpoint.index()
+                        : outline.base().index());
         RaftLog log = new StoredRaftLog(ratis.division(), store, syncer, plug, group.events, tasks);
         log.open(group.events.committed(), entry -> {});
         plug.install(log, scratch);
@@ -102,7 +105,8 @@ final class RaftNode implements PeerRpc.Sender {
         ratis.start();
         faults.voteWhileBeingAdmitted();
         var appends = new AppendHandler(group, ratis, store, wire, progress, this::restart);
-        var receiver = new PacketReceiver(group, tasks, ratis, oldCopies, gate, appends, followers, voter, voteRequests, changes);
+        var receiver = new PacketReceiver(
+                group, tasks, ratis, oldCopies, gate, appends, followers, voter, voteRequests, changes);
         stopListening = group.host.network().listen(group.topic, receiver);
         tasks.execute(this::tick);
     }
@@ -166,7 +170,7 @@ final class RaftNode implements PeerRpc.Sender {
     private void review() throws IOException {
         leadership.review();
         // Neither can disturb a leader: the second one stands for the earliest term that has any.
-        boolean needsNoTimeout = ratis.isAlone() || (isFirstLeader() && Founding.isUntouched(store));
+        boolean needsNoTimeout = ratis.isAlone() || (isFirstLeader() && FirstEntry.isUntouched(store));
         if (needsNoTimeout && group.isEligible && ratis.info().isFollower()) {
             ratis.startElection(StartLeaderElectionRequestProto.newBuilder()
                     .setServerRequest(wire.address(ratis.self(), ratis.self()))
@@ -234,7 +238,8 @@ final class RaftNode implements PeerRpc.Sender {
         String trouble = leader != null || voters.contains(group.host.name())
                 ? null
                 : group.line("has not admitted this server yet: start a majority of its other members");
-        List<GroupStatus.Follower> others = followers.voters().map(follower -> follower.status(committed)).toList();
+        List<GroupStatus.Follower> others =
+                followers.voters().map(follower -> follower.status(committed)).toList();
         return new GroupStatus(ratis.info().getCurrentTerm(), leader, committed, voters, others, trouble, stored());
     }
 

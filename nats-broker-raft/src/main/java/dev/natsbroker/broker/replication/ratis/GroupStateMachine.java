@@ -24,7 +24,8 @@ final class GroupStateMachine extends BaseStateMachine {
     /** A write knows no term by itself, so one that was meant for an earlier term is rejected here. */
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) throws IOException {
-        if (transaction.getClientRequest().getMessage() instanceof Proposals.Write write && write.proposal().admit()) {
+        if (transaction.getClientRequest().getMessage() instanceof Proposals.Write write
+                && write.proposal().admit()) {
             return transaction;
         }
         throw new StateMachineException("The block cannot be appended here", false);

@@ -267,14 +267,7 @@ final class PipelinedAppender extends ThreadlessAppender {
     private int send(LogMark previous, List<Entry> entries) {
         long committed = group.events.committed();
         Append request = new Append(
-                term,
-                nextCall(),
-                committed,
-                progress.oldestCheckpoint(),
-                previous,
-                acknowledged,
-                isVoter(),
-                entries);
+                term, nextCall(), committed, progress.oldestCheckpoint(), previous, acknowledged, isVoter(), entries);
         wire.send(Packet.Kind.APPEND, id(), request.toParts());
         // A follower takes a commit only as far as it has the entries on disk.
         toldCommitted = Math.min(committed, entries.isEmpty() ? matched() : previous.index() + entries.size());
