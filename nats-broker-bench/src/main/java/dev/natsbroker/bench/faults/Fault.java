@@ -14,6 +14,7 @@ enum Fault {
     ONE_WAY,
     BRIDGE,
     FULL_DISK,
+    HANGING_DISK,
     DAMAGED_FILES,
     DAMAGE_EVERYWHERE,
     EMPTY_DISK,
@@ -33,8 +34,9 @@ enum Fault {
                         new IllegalArgumentException("There is no fault \"" + name + "\": use " + List.of(values())));
     }
 
-    boolean cutsPower() {
-        return this == POWER_CUT_ONE || this == POWER_CUT_ALL;
+    /** Whether it cannot be done to a tmpfs. */
+    boolean needsExt4() {
+        return this == HANGING_DISK || this == POWER_CUT_ONE || this == POWER_CUT_ALL;
     }
 
     @Override

@@ -89,7 +89,7 @@ public final class FaultRound {
     /** Each fault has its turn before any comes again. */
     private void inflictFaults() throws IOException {
         List<Fault> deck = new ArrayList<>(plan.faults());
-        deck.removeIf(fault -> fault.cutsPower() && !cluster.canLosePower());
+        deck.removeIf(fault -> fault.needsExt4() && !cluster.canLosePower());
         if (deck.isEmpty()) {
             throw new IOException("None of " + plan.faults() + " is possible on this machine: choose other faults");
         }

@@ -72,6 +72,7 @@ final class Saboteur {
             }
             case BRIDGE -> part(minority, majority.subList(1, majority.size()));
             case FULL_DISK -> fillDisk(victims.get(0));
+            case HANGING_DISK -> hangDisk();
             case DAMAGED_FILES -> damageFiles(victims.get(0));
             case DAMAGE_EVERYWHERE -> damageEverywhere();
             case EMPTY_DISK -> emptyDisk(victims.get(0));
@@ -144,6 +145,19 @@ final class Saboteur {
         server.volume().makeRoom();
     }
 
+    private void hangDisk() throws IOException {
+        gaps.awaitNext();
+        Progress.say("  the disk of " + leader + " hangs");
+        leader.volume().freeze();
+        try {
+            Patience.pause(4_000);
+            last();
+        } finally {
+            leader.volume().thaw();
+        }
+        Progress.say("  no acknowledgement for " + gaps.awaitNext() + " ms");
+    }
+
     /** After a stop in order the messages are in the files of the streams, after a kill in the log. */
     private void damageFiles(Server server) throws IOException {
         end(random.nextBoolean() ? "KILL" : "TERM", List.of(server));
@@ -177,7 +191,7 @@ final class Saboteur {
         Patience.retry("the start of " + server, () -> server.page("/varz"));
         last();
         List<Fault> possible = SECOND_FAULTS.stream()
-                .filter(fault -> !fault.cutsPower() || cluster.canLosePower())
+                .filter(fault -> !fault.needsExt4() || cluster.canLosePower())
                 .toList();
         for (int i = 0; i < furtherFaults; i++) {
             Collections.shuffle(victims, random);

@@ -43,15 +43,29 @@ record Volume(Path root, @Nullable Path image) {
 
     /** Stops the file system without writing its cache or its journal, and mounts it again. Returns whether an unsynced file was lost by that. */
     boolean cutPower() throws IOException {
-        // The shutdown hits whichever file system holds the path.
-        if (Files.getFileStore(root).equals(Files.getFileStore(root.resolve("..")))) {
-            throw new IOException("Cannot cut the power of " + root + ": its image is not mounted");
-        }
+        requireMounted();
         Path witness = Files.writeString(root.resolve("unsynced-" + UUID.randomUUID()), "not synced");
         Command.run("xfs_io -x -c shutdown", root);
         Command.run("umount", root);
         mount();
         return !Files.exists(witness) || Files.size(witness) == 0;
+    }
+
+    /** Makes every write wait until {@link #thaw}. */
+    void freeze() throws IOException {
+        requireMounted();
+        Command.run("xfs_io -x -c freeze", root);
+    }
+
+    void thaw() throws IOException {
+        Command.run("xfs_io -x -c thaw", root);
+    }
+
+    /** A shutdown or a freeze hits whichever file system holds the path. */
+    private void requireMounted() throws IOException {
+        if (Files.getFileStore(root).equals(Files.getFileStore(root.resolve("..")))) {
+            throw new IOException("Cannot stop the file system of " + root + ": its image is not mounted");
+        }
     }
 
     /** Takes all space that is left. */
