@@ -79,8 +79,9 @@ final class MembershipChanges {
         }
     }
 
+    /** A change needs a majority of the present members. Begun without one, it would only leave a joint configuration that nobody can end. */
     private boolean mayChange() {
-        return ratis.info().isLeaderReady() && change.isDone();
+        return ratis.info().isLeaderReady() && change.isDone() && followers.majoritySilentTicks() < GONE_TICKS;
     }
 
     private Stream<RaftPeerId> membersWithout(String server) {

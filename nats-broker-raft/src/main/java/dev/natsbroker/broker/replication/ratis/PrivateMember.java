@@ -8,7 +8,6 @@ import java.lang.reflect.Method;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +29,9 @@ enum PrivateMember {
 
     // For its faults alone.
     START_AS_PEER("server.impl.RaftServerImpl", "startAsPeer", List.of(RaftPeerRole.class)),
-    SET_LEADER("server.impl.ServerState", "setLeader", List.of(RaftPeerId.class, Object.class));
+    ROLE("server.impl.RaftServerImpl", "role"),
+    FOLLOWER_STATE("server.impl.RoleInfo", "followerState"),
+    LAST_HEARD("server.impl.FollowerState", "lastRpcTime");
 
     @SuppressWarnings("ImmutableEnumChecker") // not changed after it was made accessible
     private final AccessibleObject member;

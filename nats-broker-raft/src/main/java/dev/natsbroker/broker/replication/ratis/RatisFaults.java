@@ -1,15 +1,19 @@
 package dev.natsbroker.broker.replication.ratis;
 
 import dev.natsbroker.broker.replication.LogMark;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Gets round three faults with which Ratis 3.3.0 elects no leader although a majority runs. Each only lets Ratis consider a request for a vote;
- * it still compares terms and logs, and gives one vote a term. {@code RatisFaultsTest} shows them, and fails once Ratis has mended one.
+ * Gets round three faults with which Ratis 3.3.0 elects no leader although a majority runs. None decides a vote: Ratis
+ * still compares terms and logs, and gives one vote a term. {@code RatisFaultsTest} shows them, and fails once Ratis has mended one.
  */
 final class RatisFaults {
 
@@ -31,11 +35,22 @@ final class RatisFaults {
         }
     }
 
-    /** A follower takes a pre-vote that it grants for a sign of its leader's life, and rejects a better candidate while a worse one tries. */
-    void forgetLeaderAfterPreVote() {
-        if (ratis.info().isFollower()) {
-            PrivateMember.SET_LEADER.call(PrivateMember.STATE.get(ratis.division()), null, "pre-vote");
+    /**
+     * A follower takes a pre-vote that it grants for a sign of its leader's life. While a candidate tries that cannot win, it then rejects a
+     * better one, and does not stand itself. This puts its election timer back.
+     */
+    RequestVoteReplyProto requestPreVote(RequestVoteRequestProto request) throws IOException {
+        Object role = PrivateMember.ROLE.get(ratis.division());
+        Object follower = ((AtomicReference<?>) PrivateMember.FOLLOWER_STATE.get(role)).get();
+        if (follower == null) {
+            return ratis.requestVote(request);
         }
+        Object lastHeard = PrivateMember.LAST_HEARD.get(follower);
+        RequestVoteReplyProto reply = ratis.requestVote(request);
+        if (reply.getServerReply().getSuccess()) {
+            PrivateMember.LAST_HEARD.set(follower, lastHeard);
+        }
+        return reply;
     }
 
     /**

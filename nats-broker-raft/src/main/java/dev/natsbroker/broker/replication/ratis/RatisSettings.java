@@ -44,7 +44,6 @@ final class RatisSettings {
         RaftServerConfigKeys.ThreadPool.setServerSize(properties, 1); // replies leave in their order
         RaftServerConfigKeys.setStagingTimeout(properties, ticks(tuning, SILENT_NEWCOMER_TICKS));
         RaftServerConfigKeys.setStagingCatchupGap(properties, NEWCOMER_LAG_MAX);
-        RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, true); // one of two is replaced
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false); // would be a second sync for each commit
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false); // one thread appends
         return properties;

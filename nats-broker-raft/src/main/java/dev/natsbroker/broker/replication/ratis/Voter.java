@@ -46,10 +46,8 @@ final class Voter {
     }
 
     private void reply(RaftPeerId candidate, RequestVoteRequestProto request) throws IOException {
-        RequestVoteReplyProto reply = ratis.requestVote(request);
-        if (request.getPreVote() && reply.getServerReply().getSuccess()) {
-            faults.forgetLeaderAfterPreVote();
-        }
+        RequestVoteReplyProto reply =
+                request.getPreVote() ? faults.requestPreVote(request) : ratis.requestVote(request);
         wire.send(Packet.Kind.VOTED, candidate, reply.toByteArray());
     }
 

@@ -274,7 +274,9 @@ final class AdversarialGroup {
 
         @Override
         public void tellCommitted(String follower) {
-            world.at(world.soon(3), () -> inform(members.get(follower)));
+            if (members.containsKey(follower)) {
+ world.at(world.soon(3), () -> inform(members.get(follower)));
+}
         }
 
         @Override

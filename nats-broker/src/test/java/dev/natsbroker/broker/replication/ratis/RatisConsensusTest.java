@@ -194,6 +194,29 @@ class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
     }
 
     @Test
+    void shouldElectALeaderWhileAMemberThatHearsNobodyAsksForVotes() {
+        found(3);
+        TestMember deaf = group.leader();
+
+        group.network.lose((from, to) -> to.equals(deaf.name));
+
+        group.commit("last");
+        assertThat(group.leader()).isNotSameAs(deaf);
+    }
+
+    @Test
+    void shouldBeginNoAdmissionWithoutAMajority() {
+        found(2);
+        TestMember leader = group.leader();
+        TestMember empty = group.member(1 - group.members.indexOf(leader));
+
+        group.wipe(empty);
+
+        group.await("the end of its term", () -> !leader.leads());
+        assertThat(empty.log.status().stored().last()).isEqualTo(LogMark.START);
+    }
+
+    @Test
     void shouldElectALeaderWithAFounderThatWasAwayFromTheStart() {
         group = new TestGroup(directory, 3, 2);
         group.commit("first");

@@ -119,7 +119,7 @@ class RatisFaultsTest implements PeerRpc.Sender {
                         "ServerState.truncate",
                         "RaftServerImpl.submitUpdateCommitEvent",
                         "RaftServerImpl.startAsPeer",
-                        "ServerState.setLeader");
+                        "RaftServerImpl.role", "RoleInfo.followerState", "FollowerState.lastRpcTime");
     }
 
     @Test
