@@ -25,7 +25,7 @@ final class GroupStateMachine extends BaseStateMachine {
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) throws IOException {
         if (transaction.getClientRequest().getMessage() instanceof Proposals.Write write
-                && write.proposal().admit()) {
+                && write.admission().getAsBoolean()) {
             return transaction;
         }
         throw new StateMachineException("The block cannot be appended here", false);

@@ -1,12 +1,11 @@
 package dev.natsbroker.broker.replication.ratis;
 
-import dev.natsbroker.broker.replication.LogMark;
 import dev.natsbroker.broker.replication.log.LogStore;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
@@ -34,7 +33,7 @@ final class Proposals {
     }
 
     void propose(long term, byte[] block) throws IOException {
-        waiting.add(new Proposal(term, Blocks.split(block)));
+        waiting.add(new Proposal(term, block));
         if (waiting.size() == 1) {
             writeWaiting();
         }
@@ -42,7 +41,7 @@ final class Proposals {
 
     void writeWaiting() throws IOException {
         for (Proposal first = waiting.peek(); first != null; first = waiting.peek()) {
-            if (first.isAppended() || !events.leads(first.term)) {
+            if (first.isAppended() || !events.leads(first.term())) {
                 waiting.remove();
             } else if (!writeNextPart(first)) {
                 return;
@@ -52,66 +51,45 @@ final class Proposals {
 
     /** Returns false if Ratis has rejected it. */
     private boolean writeNextPart(Proposal proposal) throws IOException {
-        int before = proposal.appended;
-        Blocks.Part part = proposal.parts.get(before);
+        int before = proposal.appendedParts();
+        Blocks.Part part = proposal.nextPart();
+        Write write = new Write(UnsafeByteOperations.unsafeWrap(part.data()), () -> admit(proposal));
         CompletableFuture<RaftClientReply> reply;
         try {
-            reply = ratis.write(
-                    Protos.callId(++writes, part.tag()),
-                    new Write(proposal, UnsafeByteOperations.unsafeWrap(part.data())));
+            reply = ratis.write(Protos.callId(++writes, part.tag()), write);
         } catch (ServerNotReadyException hasShutDown) {
             return false;
         }
-        if (proposal.appended > before) {
-            followers.appended(proposal.lastIndex, part.data().remaining());
+        if (proposal.appendedParts() > before) {
+            followers.appended(proposal.lastMark().index(), part.data().remaining());
         } else if (!reply.isDone()) {
             throw new IllegalStateException("Ratis has neither appended a block nor rejected it");
         }
-        return proposal.appended != before;
+        return proposal.appendedParts() != before;
     }
 
-    /** The next part of a block, as the message of a write. */
-    record Write(Proposal proposal, ByteString data) implements Message {
+    /** Called while the worker waits, under the lock with which Ratis changes its role. */
+    private boolean admit(Proposal proposal) {
+        if (!events.leads(proposal.term())
+                || !proposal.admitAt(store.outline().last().index() + 1)) {
+            return false;
+        }
+        if (proposal.isAppended()) {
+            events.proposed(proposal.lastMark());
+        }
+        return true;
+    }
+
+    /**
+     * A part of a block, as the message of a write.
+     *
+     * @param admission asked just before Ratis appends it; says whether it may
+     */
+    record Write(ByteString data, BooleanSupplier admission) implements Message {
 
         @Override
         public ByteString getContent() {
             return data;
-        }
-    }
-
-    /** A block, and how much of it the log has. */
-    final class Proposal {
-
-        private final long term;
-        private final List<Blocks.Part> parts;
-        private int appended;
-        private long lastIndex;
-
-        private Proposal(long term, List<Blocks.Part> parts) {
-            this.term = term;
-            this.parts = parts;
-        }
-
-        private boolean isAppended() {
-            return appended == parts.size();
-        }
-
-        /** Called under the lock with which Ratis changes its role; returns whether the next part may be appended. */
-        boolean admit() {
-            long index = store.outline().last().index() + 1;
-            if (!events.leads(term)) {
-                return false;
-            }
-            if (appended > 0 && index != lastIndex + 1) {
-                appended = 0; // a configuration has come in between, so readers skip the earlier parts
-                return false;
-            }
-            lastIndex = index;
-            appended++;
-            if (isAppended()) {
-                events.proposed(new LogMark(term, index));
-            }
-            return true;
         }
     }
 }

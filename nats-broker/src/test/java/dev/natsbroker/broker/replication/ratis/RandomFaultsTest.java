@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class RandomFaultsTest {
     private static final int ROUNDS = 12;
+    private static final int LARGE_BLOCKS = 3;
 
     @TempDir
     Path directory;
@@ -73,11 +74,16 @@ class RandomFaultsTest {
     private void proposeSome() {
         for (int i = 0; i < 10; i++) {
             for (TestMember member : group.members) {
-                String name = "block " + proposed.size();
-                int padding = random.nextInt(random.nextInt(100) == 0 ? 3 * Entry.BYTES_MAX : 2000);
-                proposed.put(name, member.propose(name + " ".repeat(padding)));
+                propose(member, random.nextInt(random.nextInt(500) == 0 ? 3 * Entry.BYTES_MAX : 2000));
             }
         }
+    }
+
+    private CompletableFuture<LogMark> propose(TestMember member, int padding) {
+        String name = "block " + proposed.size();
+        CompletableFuture<LogMark> outcome = member.propose(name + " ".repeat(padding));
+        proposed.put(name, outcome);
+        return outcome;
     }
 
     private void causeFault() {
@@ -120,10 +126,12 @@ class RandomFaultsTest {
     private void replaceDisk(TestMember member) {
         group.network.heal();
         group.wipe(member);
-        group.await("the admission", () -> {
-            proposeSome(); // large blocks meet the new configuration
-            return member.votes();
-        });
+        // Blocks of several entries meet the entries that change the members.
+        for (int i = 0; i < LARGE_BLOCKS && !member.votes(); i++) {
+            CompletableFuture<LogMark> outcome = propose(group.leader(), Entry.BYTES_MAX);
+            group.await("an outcome", outcome::isDone);
+        }
+        group.await("the admission", member::votes);
         // Until both steps of the change are committed, the lost member still counts as a fault.
         group.commit("round");
         long index = group.commit("round").index();
