@@ -20,17 +20,17 @@ final class MembershipChanges {
     private final RatisServer ratis;
     private final Wire wire;
     private final Followers followers;
-    private final Leadership leadership;
+    private final LeaderRole leaderRole;
     private CompletableFuture<?> change = CompletableFuture.completedFuture(this);
     private long ticks;
     private int rivalRequests;
 
-    MembershipChanges(GroupContext group, RatisServer ratis, Wire wire, Followers followers, Leadership leadership) {
+    MembershipChanges(GroupContext group, RatisServer ratis, Wire wire, Followers followers, LeaderRole leaderRole) {
         this.group = group;
         this.ratis = ratis;
         this.wire = wire;
         this.followers = followers;
-        this.leadership = leadership;
+        this.leaderRole = leaderRole;
     }
 
     void tick(boolean hasLeader) throws IOException {
@@ -75,7 +75,7 @@ final class MembershipChanges {
             }
         }
         if (removed.contains(group.host.name()) && ratis.members().size() > 1) {
-            leadership.resign(); // the successor removes it
+            leaderRole.resign(); // the successor removes it
         }
     }
 

@@ -39,7 +39,7 @@ final class RaftNode implements PeerRpc.Sender {
     final NodeTasks tasks;
     final GroupProgress progress = new GroupProgress();
     final Followers followers;
-    final Leadership leadership;
+    final LeaderRole leaderRole;
     final Proposals proposals;
 
     private final GroupContext group;
@@ -85,8 +85,8 @@ final class RaftNode implements PeerRpc.Sender {
         this.voter = new Voter(ratis, faults, store, wire, gate, progress);
         this.followers = new Followers(group, tasks, ratis, store, progress);
         this.proposals = new Proposals(ratis, store, group.events, followers);
-        this.leadership = new Leadership(group, tasks, ratis, wire, followers, syncer);
-        this.changes = new MembershipChanges(group, ratis, wire, followers, leadership);
+        this.leaderRole = new LeaderRole(group, tasks, ratis, wire, followers, syncer);
+        this.changes = new MembershipChanges(group, ratis, wire, followers, leaderRole);
     }
 
     void start(RaftStorage scratch) throws IOException {
@@ -96,7 +96,8 @@ final class RaftNode implements PeerRpc.Sender {
                 outline.contains(checkpoint)
                         ? checkpoint.index()
                         : outline.base().index());
-        RaftLog log = new StoredRaftLog(ratis.division(), store, syncer, plug, group.events, tasks);
+        RaftLog log =
+                new StoredRaftLog(ratis.division(), store, syncer, plug, group.events, tasks, followers::flushSoon);
         log.open(group.events.committed(), entry -> {});
         plug.install(log, scratch);
         outline.members().values().forEach(plug::addConfiguration);
@@ -168,7 +169,7 @@ final class RaftNode implements PeerRpc.Sender {
     }
 
     private void review() throws IOException {
-        leadership.review();
+        leaderRole.review();
         // Neither can disturb a leader: the second one stands for the earliest term that has any.
         boolean needsNoTimeout = ratis.isAlone() || (isFirstLeader() && FirstEntry.isUntouched(store));
         if (needsNoTimeout && group.isEligible && ratis.info().isFollower()) {
@@ -198,7 +199,7 @@ final class RaftNode implements PeerRpc.Sender {
 
     @Override
     public void requestTakeOver(StartLeaderElectionRequestProto request) {
-        leadership.sendTakeOver(request);
+        leaderRole.sendTakeOver(request);
     }
 
     private void sendStamp(RaftPeerId member) {

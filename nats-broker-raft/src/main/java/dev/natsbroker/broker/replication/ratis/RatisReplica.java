@@ -129,7 +129,7 @@ final class RatisReplica implements ReplicatedLog {
             return CompletableFuture.failedFuture(new IllegalStateException(group.line("is not led by this server")));
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
-        node.tasks.execute(() -> node.leadership.handOver(server).whenComplete((nothing, failure) -> {
+        node.tasks.execute(() -> node.leaderRole.handOver(server).whenComplete((nothing, failure) -> {
             if (failure == null || server.equals(node.leader())) {
                 done.complete(null);
             } else {

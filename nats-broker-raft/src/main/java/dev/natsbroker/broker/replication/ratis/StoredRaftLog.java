@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto.LogEntryBodyCase;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
@@ -31,18 +32,29 @@ import org.jspecify.annotations.Nullable;
  * writes each file twice, and holds objects for all entries. Thread-safe.
  */
 final class StoredRaftLog extends RaftLogBase {
+    private static final int APPLY_BATCH_BYTES = 256 << 10;
+
     private final LogStore store;
     private final Syncer syncer;
     private final LogPlug plug;
     private final Events events;
     private final NodeTasks tasks;
+    private final Runnable onLeaderCommit;
 
     /** The writes of this server until Ratis has applied them, which is when it ends their requests. */
     private final Map<Long, LogEntryProto> ownWrites = new ConcurrentHashMap<>();
 
+    private final AtomicLong ownBytes = new AtomicLong();
+
     /** Takes the log for committed as far as {@code events} do. */
     StoredRaftLog(
-            RaftServer.Division division, LogStore store, Syncer syncer, LogPlug plug, Events events, NodeTasks tasks) {
+            RaftServer.Division division,
+            LogStore store,
+            Syncer syncer,
+            LogPlug plug,
+            Events events,
+            NodeTasks tasks,
+            Runnable onLeaderCommit) {
         super(
                 division.getMemberId(),
                 events::committed,
@@ -52,16 +64,24 @@ final class StoredRaftLog extends RaftLogBase {
         this.plug = plug;
         this.events = events;
         this.tasks = tasks;
+        this.onLeaderCommit = onLeaderCommit;
     }
 
-    /** The owner hears of a commit from here, which is a thread sooner than from the state machine. */
+    /**
+     * The owner hears of a commit from here. The result only decides whether Ratis wakes its thread that applies entries, which looks every
+     * 100 ms anyway. It is woken for a configuration, and to release the memory of writes, so that small blocks are applied in batches.
+     */
     @Override
     public boolean updateCommitIndex(long majorityIndex, long currentTerm, boolean isLeader) {
-        boolean hasAdvanced = super.updateCommitIndex(majorityIndex, currentTerm, isLeader);
-        if (hasAdvanced) {
-            events.committed(getLastCommittedIndex());
+        long before = getLastCommittedIndex();
+        if (!super.updateCommitIndex(majorityIndex, currentTerm, isLeader)) {
+            return false;
         }
-        return hasAdvanced;
+        events.committed(getLastCommittedIndex());
+        if (isLeader) {
+            onLeaderCommit.run();
+        }
+        return ownBytes.get() >= APPLY_BATCH_BYTES || store.outline().members().higherKey(before) != null;
     }
 
     /** Entries that are here already may still be on their way to the device, so the answer waits for them, too. */
@@ -85,6 +105,7 @@ final class StoredRaftLog extends RaftLogBase {
     protected CompletableFuture<Long> appendEntryImpl(LogEntryProto entry, @Nullable TransactionContext context) {
         if (entry.hasStateMachineLogEntry()) {
             ownWrites.put(entry.getIndex(), entry);
+            ownBytes.addAndGet(entry.getSerializedSize());
         }
         store.append(Protos.entryOf(entry));
         syncer.wake();
@@ -94,7 +115,7 @@ final class StoredRaftLog extends RaftLogBase {
     @Override
     protected CompletableFuture<Long> truncateImpl(long index) {
         if (index < getNextIndex()) {
-            ownWrites.keySet().removeIf(own -> own >= index);
+            ownWrites.keySet().stream().filter(own -> own >= index).forEach(this::takeOwnWrite);
             syncer.dropFrom(index);
             try {
                 store.truncate(index);
@@ -109,7 +130,7 @@ final class StoredRaftLog extends RaftLogBase {
     /** Ratis reads entries only to apply them. Owners read blocks by themselves, so it gets empty entries in place of other servers' writes. */
     @Override
     public LogEntryProto get(long index) {
-        LogEntryProto own = ownWrites.remove(index);
+        LogEntryProto own = takeOwnWrite(index);
         if (own != null) {
             return own;
         }
@@ -120,6 +141,14 @@ final class StoredRaftLog extends RaftLogBase {
                         .setIndex(index)
                         .setMetadataEntry(MetadataProto.getDefaultInstance())
                         .build();
+    }
+
+    private @Nullable LogEntryProto takeOwnWrite(long index) {
+        LogEntryProto own = ownWrites.remove(index);
+        if (own != null) {
+            ownBytes.addAndGet(-own.getSerializedSize());
+        }
+        return own;
     }
 
     /** Ratis looks among the entries that it commits only for those that name members. */

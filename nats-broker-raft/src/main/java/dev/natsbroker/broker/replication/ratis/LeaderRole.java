@@ -9,7 +9,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 
 /** Tells the owner when it leads, and asks Ratis to pass the leadership on when this replica should not keep it. Owned by the worker. */
-final class Leadership {
+final class LeaderRole {
 
     private static final int QUORUM_TICKS = 15;
     private static final int HAND_OVER_TICKS = 20;
@@ -30,7 +30,7 @@ final class Leadership {
     private final Syncer syncer;
     private CompletableFuture<?> leaving = CompletableFuture.completedFuture(this);
 
-    Leadership(GroupContext group, NodeTasks tasks, RatisServer ratis, Wire wire, Followers followers, Syncer syncer) {
+    LeaderRole(GroupContext group, NodeTasks tasks, RatisServer ratis, Wire wire, Followers followers, Syncer syncer) {
         this.group = group;
         this.tasks = tasks;
         this.ratis = ratis;
