@@ -30,7 +30,7 @@ final class GroupHome extends Home {
         this.cluster = cluster;
         this.seat = seat;
         this.lead = lead;
- this.isOnHold = seat.lacksMembers();
+        this.isOnHold = seat.lacksMembers();
         this.since = cluster.hosting().setup().clock().now();
     }
 

@@ -55,7 +55,8 @@ final class InPlaceSource {
         Site target = Objects.requireNonNull(stream.move()).target();
         Groups.Joined from = groups.joined().get(stream.site().group());
         Groups.Joined to = groups.joined().get(target.group());
-        if (from == null || to == null) {
+        // A replica that is not open may be about to get the folder of the one that it continues.
+        if (from == null || to == null || !to.seat().isOpen()) {
             return Attempts.unavailable();
         }
         StoreExports.Order order = new StoreExports.Order(

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.model.Placement;
 import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.ServerProfile;
+import dev.natsbroker.broker.replication.GroupStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -119,8 +120,26 @@ public final class Leadership {
         });
     }
 
-    /** The servers that can take over and are as {@code wanted}, the best one first; fails if there is none. */
+    /** The servers that can take over a group and are as {@code wanted}, the best one first; fails if there is none. */
     List<String> successors(Seat seat, @Nullable Placement wanted) {
+        return choose(seat, seat == metaSeat ? metaSuccessors() : seat.successors(), wanted);
+    }
+
+    /** The same for the stream with one store, in no order: what its neighbours lack there does not matter. */
+    List<String> successorsOfStream(Seat seat, long store, @Nullable Placement wanted) {
+        Set<String> members = cluster.catalog().serverNames(false);
+        List<String> able = seat.status().log().followers().stream()
+                .filter(ClusterInfos::isCurrent)
+                .map(GroupStatus.Follower::server)
+                .filter(server -> members.contains(server)
+                        && cluster.roster().isOnline(server)
+                        && cluster.roster().isStaying(server))
+                .filter(server -> !seat.progressOn(server).incomplete().containsKey(store))
+                .toList();
+        return choose(seat, able, wanted);
+    }
+
+    private List<String> choose(Seat seat, List<String> able, @Nullable Placement wanted) {
         String preferred = wanted == null ? "" : wanted.preferred();
         if (preferred.equals(cluster.self())) {
             throw JetStreamError.CLUSTER_NO_PEERS.toException(
@@ -129,10 +148,9 @@ public final class Leadership {
         if (!preferred.isEmpty() && !seat.status().log().voters().contains(preferred)) {
             throw JetStreamError.CLUSTER_NO_PEERS.toException("preferred server \"" + preferred + "\" not known");
         }
-        List<String> successors = (seat == metaSeat ? metaSuccessors() : seat.successors())
-                .stream()
-                        .filter(server -> wanted == null || suits(server, wanted))
-                        .toList();
+        List<String> successors = able.stream()
+                .filter(server -> wanted == null || suits(server, wanted))
+                .toList();
         if (successors.isEmpty()) {
             throw JetStreamError.CLUSTER_NO_PEERS.toException("no replacement peer connected");
         }

@@ -17,7 +17,6 @@ import dev.natsbroker.broker.jetstream.peer.Call;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -84,13 +83,15 @@ public final class StreamStepDowns {
             return Attempts.unavailable();
         }
         SiblingGroups siblings = siblingsOf(stream);
-        List<String> successors = leadership.successors(home.seat(), wanted);
-        Optional<String> ready = successors.stream()
-                .filter(server -> siblings.ledBy(server) != null)
-                .findFirst();
+        if (!siblings.areReachable()) {
+            return leadership.stepDown(
+                    home, leadership.successors(home.seat(), wanted).get(0));
+        }
+        String successor = siblings.bestOf(
+                leadership.successorsOfStream(home.seat(), stream.site().copy(), wanted));
         boolean canMove = stream.move() == null && cluster.roster().leaderOf(MetaGroup.ID) != null;
-        if (!siblings.areReachable() || siblings.isAlone() && (ready.isEmpty() || !canMove)) {
-            return leadership.stepDown(home, successors.get(0));
+        if (siblings.isAlone() && (siblings.ledBy(successor) == null || !canMove)) {
+            return leadership.stepDown(home, successor);
         }
         if (!canMove) {
             throw (stream.move() == null
@@ -99,7 +100,7 @@ public final class StreamStepDowns {
                     .toException();
         }
         leaving.add(key);
-        return move(stream, new StepDownDecisions.Request(key, stream.site().copy(), ready.orElse(successors.get(0))))
+        return move(stream, new StepDownDecisions.Request(key, stream.site().copy(), successor))
                 .whenComplete((done, failure) -> leaving.remove(key));
     }
 

@@ -15,20 +15,30 @@ final class ExportCleanup {
     private final StoreImports imports;
     private final GroupHost host;
     private final LongPredicate isPresent;
+    private final LongPredicate isBeingWritten;
 
     /** They go at the next review: the log may still import a store that it is about to drop. */
     private Set<Long> obsolete = Set.of();
 
     private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
 
-    /** @param isPresent whether the group has the store with a number */
+    /**
+     * @param isPresent whether the group has the store with a number
+     * @param isBeingWritten whether its export is being written; none begins once the store is present
+     */
     ExportCleanup(
-            ReplicaContext context, Executor lane, StoreImports imports, GroupHost host, LongPredicate isPresent) {
+            ReplicaContext context,
+            Executor lane,
+            StoreImports imports,
+            GroupHost host,
+            LongPredicate isPresent,
+            LongPredicate isBeingWritten) {
         this.context = context;
         this.lane = lane;
         this.imports = imports;
         this.host = host;
         this.isPresent = isPresent;
+        this.isBeingWritten = isBeingWritten;
     }
 
     /** Called every few seconds; what fails is tried again then. */
@@ -45,12 +55,13 @@ final class ExportCleanup {
         obsolete = numbers.stream().filter(host::isObsolete).collect(Collectors.toSet());
         List<Long> needless = numbers.stream()
                 .filter(number -> before.contains(number) || isPresent.test(number))
+                .filter(number -> !isBeingWritten.test(number))
                 .toList();
         return needless.isEmpty()
                 ? CompletableFuture.completedFuture(null)
                 : context.write(lane, () -> {
                     for (long number : needless) {
-                        imports.discard(number, before.contains(number));
+                        imports.discard(number);
                     }
                 });
     }

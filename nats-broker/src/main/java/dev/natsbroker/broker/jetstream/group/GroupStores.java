@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -78,7 +79,8 @@ final class GroupStores implements BlockLog.Listener {
             GroupHost host,
             Path directory,
             GroupNote note,
-            CommitTimes times) {
+            CommitTimes times,
+            LongPredicate isBeingExported) {
         this.context = context;
         this.lane = lane;
         this.replica = replica;
@@ -88,7 +90,7 @@ final class GroupStores implements BlockLog.Listener {
         this.folders = new StoreFolders(hosting.fileContext(log), directory);
         this.host = host;
         this.repairs = new Repairs(context, lane, replica, host, this);
-        this.cleanup = new ExportCleanup(context, lane, folders.imports(), host, members::containsKey);
+        this.cleanup = new ExportCleanup(context, lane, folders.imports(), host, members::containsKey, isBeingExported);
     }
 
     CompletableFuture<Void> open(GroupNote note, boolean scrubs) {

@@ -46,7 +46,7 @@ public final class StoreExports {
         return lane.ask(() -> {
                     CompletableFuture<Void> export = running.get(order.target);
                     if (export == null) {
-                        export = begin(order, target.imports());
+                        export = target.receive(order.target, imports -> begin(order, imports));
                         running.put(order.target, export);
                         export.whenCompleteAsync((done, failure) -> running.remove(order.target), lane);
                     }

@@ -86,12 +86,10 @@ record StoreImports(ImportedFolders folders) {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** @param isObsolete false if it may still be written: what is unfinished stays then */
-    void discard(long number, boolean isObsolete) throws IOException {
+    /** Removes an export, finished or not. */
+    void discard(long number) throws IOException {
         remove(folder(number, ""));
-        if (isObsolete) {
-            remove(folder(number, UNFINISHED));
-        }
+        remove(folder(number, UNFINISHED));
     }
 
     private void remove(Path folder) throws IOException {

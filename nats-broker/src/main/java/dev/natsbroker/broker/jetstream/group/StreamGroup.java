@@ -23,7 +23,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +49,10 @@ public final class StreamGroup implements ReplicaState {
     private final FollowerReads reads;
     private final StoreExports exports;
     private final StoreImports imports;
+
+    /** The numbers of the stores that other groups are exporting to this one, on their lanes. */
+    private final Set<Long> arriving = ConcurrentHashMap.newKeySet();
+
     private volatile @Nullable GroupStores stores;
     private @Nullable GroupLead lead;
 
@@ -81,8 +88,12 @@ public final class StreamGroup implements ReplicaState {
         return exports;
     }
 
-    StoreImports imports() {
-        return imports;
+    /** Has {@code export} write a store for this group, unless the log has imported that already. Thread-safe. */
+    CompletableFuture<Void> receive(long number, Function<StoreImports, CompletableFuture<Void>> export) {
+        arriving.add(number); // before the check: the cleanup checks in the other order
+        return Attempts.guarded(() ->
+                        copy(number) == null ? export.apply(imports) : CompletableFuture.<Void>completedFuture(null))
+                .whenComplete((done, failure) -> arriving.remove(number));
     }
 
     private long committedPosition() {
@@ -140,7 +151,8 @@ public final class StreamGroup implements ReplicaState {
     @Override
     public CompletableFuture<Void> load(Path directory, Manifest manifest, boolean scrubs) {
         return context.read(lane, () -> GroupNote.of(manifest)).thenCompose(note -> {
-            GroupStores loading = new GroupStores(context, hosting, lane, replica, host, directory, note, times);
+            GroupStores loading =
+                    new GroupStores(context, hosting, lane, replica, host, directory, note, times, arriving::contains);
             stores = loading;
             return loading.open(note, scrubs).thenRun(() -> {
                 Attempts attempts = new Attempts(context.pace(), lane);

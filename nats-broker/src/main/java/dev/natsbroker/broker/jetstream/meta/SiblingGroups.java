@@ -41,6 +41,27 @@ public record SiblingGroups(Catalog catalog, Roster roster, StreamRecord stream)
                 .orElse(null);
     }
 
+    /**
+     * The successor that leads the fewest streams of these groups, unless it would have to take other streams along. Equal ones take turns, so that
+     * repeated step-downs reach every server.
+     */
+    public String bestOf(List<String> successors) {
+        boolean hasFreeGroup = unused() != null || mayGrow();
+        String leader = Objects.requireNonNullElse(stream.site().leaderIn(roster), "");
+        return successors.stream()
+                .min(Comparator.comparing((String server) -> !hasFreeGroup && ledBy(server) == null)
+                        .thenComparing(this::streamsLedBy)
+                        .thenComparing(server -> server.compareTo(leader) < 0)
+                        .thenComparing(server -> server))
+                .orElseThrow();
+    }
+
+    private int streamsLedBy(String server) {
+        return all().filter(group -> server.equals(roster.leaderOf(group.id())))
+                .mapToInt(catalog::streamsIn)
+                .sum();
+    }
+
     /** One without streams that has a leader or can elect one, or null. */
     public @Nullable GroupRecord unused() {
         return all().filter(group -> !catalog.isUsed(group) && canElect(group))

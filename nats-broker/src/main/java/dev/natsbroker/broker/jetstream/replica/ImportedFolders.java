@@ -4,10 +4,11 @@ import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.Folders;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 
 /**
- * Folders of a replica that the log names but cannot make again. They wait beside its data until the entry is applied, and again whenever the replica
+ * Folders of a replica that the log names but cannot make again. They wait in a folder of its data until the entry is applied, and again whenever the replica
  * goes back to a checkpoint before that entry. Waits for the device.
  *
  * @param disk the file layer
@@ -22,9 +23,16 @@ public record ImportedFolders(Disk disk, Path data) {
         return new ImportedFolders(disk, new ReplicaFiles(disk, directory).data());
     }
 
-    /** Where they wait. */
+    /** Where they wait: among the data, so that they go with it to a group that continues this one. */
     public Path waiting() {
-        return data.resolveSibling("waiting");
+        return data.resolve("waiting");
+    }
+
+    /** The folders of the data that the replica uses. */
+    List<Path> inUse() throws IOException {
+        return disk.list(data).stream()
+                .filter(path -> disk.isDirectory(path) && !path.equals(waiting()))
+                .toList();
     }
 
     /** Moves a folder among the data, if it waits and there is none of its name. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   data/manifest    the last checkpoint
  *   data/FOLDER/…    what it names
  *   data/damaged     version 0.2.0 has found damage, and has not repaired it
- *   waiting/         see {@link ImportedFolders}
+ *   data/waiting/    see {@link ImportedFolders}
  *   incoming/        the data of a replica of version 0.2.0, while it is being copied
  *   outdated/        the data that it replaces, while that is being removed
  * </pre>
@@ -48,7 +48,7 @@ record ReplicaFiles(Disk disk, Path root) {
     @Nullable
     Manifest manifest() throws IOException {
         Manifest found = manifestIn(data()).read();
-        if (found != null || disk.list(data()).stream().anyMatch(disk::isDirectory)) {
+        if (found != null || !new ImportedFolders(disk, data()).inUse().isEmpty()) {
             return found;
         }
         Folders.make(disk, data());
@@ -81,9 +81,10 @@ record ReplicaFiles(Disk disk, Path root) {
         Folders.remove(disk, incoming());
         disk.syncDirectory(data()); // after a kill, a loss of power could still bring back the manifest before this one
         Set<String> named = Set.copyOf(manifest.folders());
-        for (Path folder : disk.list(data())) {
-            if (!named.contains(String.valueOf(folder.getFileName())) && disk.isDirectory(folder)) {
-                new ImportedFolders(disk, data()).putBackOrRemove(folder);
+        ImportedFolders folders = new ImportedFolders(disk, data());
+        for (Path folder : folders.inUse()) {
+            if (!named.contains(String.valueOf(folder.getFileName()))) {
+                folders.putBackOrRemove(folder);
                 disk.syncDirectory(data()); // its name may be used again
             }
         }

@@ -103,6 +103,8 @@ final class ClusterSimulation {
         assertThat(world.runUntil(Duration.ofMinutes(1), isEmpty))
                 .as("deleted streams count for nothing")
                 .isTrue();
+        world.runFor(Duration.ofSeconds(15));
+        assertThat(filesOfStreams()).as("exports").noneMatch(file -> file.contains("waiting"));
     }
 
     void start(String name, SimulatedDisk disk) {
@@ -137,11 +139,15 @@ final class ClusterSimulation {
     private AdversarialGroup groupOf(Consensus.Membership membership) {
         return groups.computeIfAbsent(
                 membership.group(),
-                group -> new AdversarialGroup(world, membership.founders().containsValue("") ? Set.of() : membership.founders().keySet()));
+                group -> new AdversarialGroup(
+                        world,
+                        membership.founders().containsValue("")
+                                ? Set.of()
+                                : membership.founders().keySet()));
     }
 
     private void disturb(SimulatedServer server, Ledger ledger) {
-        switch (world.random.nextInt(20)) {
+        switch (world.random.nextInt(23)) {
             case 0, 1, 2 -> crash(server);
             case 3 ->
                 List.copyOf(world.servers.values()).stream()
@@ -162,7 +168,7 @@ final class ClusterSimulation {
                         () -> world.cutOff.remove(server.name));
             }
             case 8, 9, 10 -> world.any(groups.values()).endTerm();
-            case 11, 12 -> client.order("STREAM.LEADER.STEPDOWN." + ledger.kind, "");
+            case 11, 12, 20, 21, 22 -> stepDown(ledger, server);
             case 13, 14, 15 ->
                 client.order(
                         "STREAM.UPDATE." + ledger.kind,
@@ -179,6 +185,36 @@ final class ClusterSimulation {
             int share = server.name.charAt(1) - '1';
             new Damage(world, server.disk).toMessages(number -> number % size == share && world.random.nextInt(3) == 0);
         }
+    }
+
+    /** Of a stream or its consumer, with or without a preferred server. Now and then a server crashes in the middle of it. */
+    private void stepDown(Ledger ledger, SimulatedServer preferred) {
+        client.order(
+                world.random.nextInt(4) == 0
+                        ? "CONSUMER.LEADER.STEPDOWN." + ledger.kind + ".c"
+                        : "STREAM.LEADER.STEPDOWN." + ledger.kind,
+                world.random.nextBoolean() ? "" : "{'placement':{'preferred':'" + preferred.name + "'}}");
+        if (world.random.nextInt(4) == 0) {
+            world.runFor(Duration.ofMillis(world.random.nextInt(150)));
+            crash(world.any(world.servers.values()));
+        }
+    }
+
+    /** Deposes all leaders. */
+    void endTerms() {
+        groups.values().forEach(AdversarialGroup::endTerm);
+    }
+
+    /** The files that the replicas of streams have on all servers, exports included. */
+    List<String> filesOfStreams() {
+        return world.servers.values().stream()
+                .flatMap(server -> server
+                        .disk
+                        .files(file -> Damage.isOfReplica(file)
+                                && file.toString().matches(".*/data/(waiting/)?\\d+(\\.tmp)?/.*"))
+                        .stream()
+                        .map(file -> server.name + ':' + file))
+                .toList();
     }
 
     /** At once, or in the middle of what it writes next. */

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -15,74 +15,57 @@ import tools.jackson.databind.JsonNode;
 class StreamStepDownTest {
     private static final int MESSAGES = 200;
     private static final int PAYLOAD_BYTES = 2_000;
+    private static final Duration CHECKPOINT_TIME = Duration.ofSeconds(70);
 
-    private final ClusterSimulation cluster = new ClusterSimulation(761); // three servers
-    private final World world = cluster.world;
-    private final SimulatedClient client = cluster.client;
-    private String neighbour = "";
-
-    @BeforeEach
-    void createStreams() {
-        world.checkpointBytes = List.of(4_000);
-        cluster.found();
-        for (String name : List.of("s", "a", "b", "c")) {
-            client.insist(
-                    "STREAM.CREATE." + name,
-                    "{'name':'" + name + "','num_replicas':3,'allow_atomic':true}",
-                    any -> true);
-            neighbour = servers(name).path("raft_group").equals(servers("s").path("raft_group")) ? name : neighbour;
-        }
-        assertThat(neighbour).isNotEqualTo("s");
-    }
+    private final SharedGroup group = new SharedGroup(761, 3, 4_000);
+    private final World world = group.world;
+    private final SimulatedClient client = group.client;
 
     @AfterEach
     void expectNoFaults() {
-        assertThat(world.faults).isEmpty();
+        assertThat(world.faults)
+                .filteredOn(fault -> !fault.contains("is damaged and is repaired"))
+                .isEmpty();
     }
 
-    private JsonNode info(String stream) {
-        return client.insist(
-                "STREAM.INFO." + stream, "", info -> info.path("cluster").has("leader"));
+    /** The first request has to succeed. */
+    private void stepDown(String stream, String request) {
+        world.runFor(Duration.ofSeconds(2)); // followers become current
+        List<SimulatedClient.Heard> answers = new ArrayList<>();
+        client.ask("$JS.API.STREAM.LEADER.STEPDOWN." + stream, List.of(), request, answers::add);
+        world.runUntil(Duration.ofSeconds(10), () -> !answers.isEmpty());
+        assertThat(answers)
+                .singleElement()
+                .matches(answer -> answer.json().path("success").asBoolean(false));
     }
 
-    private JsonNode servers(String stream) {
-        return info(stream).path("cluster");
-    }
-
-    private SimulatedClient.Heard publish(String subject, String body, String... headers) {
-        return client.gather(subject, answers -> client.ask(subject, List.of(headers), body, answers), any -> true)
-                .get(0);
+    private void stepDownTo(String next) {
+        stepDown("s", "{'placement':{'preferred':'" + next + "'}}");
+        assertThat(group.leaderOf("s")).isEqualTo(next);
     }
 
     private void stepDown() {
-        world.runFor(Duration.ofSeconds(2)); // followers become current
-        String next = servers("s").at("/replicas/0/name").asString();
-        client.order("STREAM.LEADER.STEPDOWN.s", "{'placement':{'preferred':'" + next + "'}}");
-        client.insist(
-                "STREAM.INFO.s",
-                "",
-                info -> info.at("/cluster/leader").asString("").equals(next));
+        stepDownTo(group.followersOf("s").get(0));
     }
 
     @Test
     void shouldLeaveTheNeighbourItsLeaderAndItsAtomicBatch() {
-        JsonNode before = servers(neighbour);
-        publish(neighbour, "", "Nats-Batch-Id: b", "Nats-Batch-Sequence: 1");
+        JsonNode before = group.info(group.neighbour).path("cluster");
+        group.publish(group.neighbour, "", "Nats-Batch-Id: b", "Nats-Batch-Sequence: 1");
 
         stepDown();
 
-        JsonNode end = publish(neighbour, "", "Nats-Batch-Id: b", "Nats-Batch-Sequence: 2", "Nats-Batch-Commit: 1")
+        JsonNode end = group.publish(
+                        group.neighbour, "", "Nats-Batch-Id: b", "Nats-Batch-Sequence: 2", "Nats-Batch-Commit: 1")
                 .json();
         assertThat(end.path("count").asInt()).isEqualTo(2);
-        assertThat(servers(neighbour).path("leader_since")).isEqualTo(before.path("leader_since"));
-        assertThat(servers("s").path("raft_group")).isNotEqualTo(before.path("raft_group"));
+        assertThat(group.info(group.neighbour).at("/cluster/leader_since")).isEqualTo(before.path("leader_since"));
+        assertThat(group.groupOf("s")).isNotEqualTo(before.path("raft_group").asString());
     }
 
     @Test
     void shouldNeedNoSpaceForASecondCopy() {
-        for (int i = 0; i < MESSAGES; i++) {
-            publish("s", "x".repeat(PAYLOAD_BYTES), "Nats-Msg-Id: " + i);
-        }
+        group.fill("s", 1, MESSAGES, PAYLOAD_BYTES);
         world.runFor(Duration.ofSeconds(2));
         SimulatedDisk disk = world.servers.get("S1").disk;
         long before = disk.usedBytes();
@@ -92,8 +75,11 @@ class StreamStepDownTest {
         stepDown();
 
         assertThat(most.get() - before).isBetween(1L, MESSAGES * PAYLOAD_BYTES / 4L);
-        assertThat(info("s").at("/state/messages").asInt()).isEqualTo(MESSAGES);
-        assertThat(publish("s", "", "Nats-Msg-Id: 0").json().path("duplicate").asBoolean())
+        assertThat(group.info("s").at("/state/messages").asInt()).isEqualTo(MESSAGES);
+        assertThat(group.publish("s", "", "Nats-Msg-Id: 1")
+                        .json()
+                        .path("duplicate")
+                        .asBoolean())
                 .isTrue();
     }
 
@@ -103,8 +89,8 @@ class StreamStepDownTest {
                 "CONSUMER.CREATE.s.c",
                 "{'stream_name':'s','config':{'durable_name':'c','ack_policy':'explicit'}}",
                 any -> true);
-        publish("s", "");
-        publish(publish("$JS.API.CONSUMER.MSG.NEXT.s.c", "").reply(), "+ACK");
+        group.publish("s", "");
+        group.publish(group.publish("$JS.API.CONSUMER.MSG.NEXT.s.c", "").reply(), "+ACK");
         List<String> before = lastActive();
 
         stepDown();
@@ -114,5 +100,87 @@ class StreamStepDownTest {
 
     private List<String> lastActive() {
         return client.insist("CONSUMER.INFO.s.c", "", any -> true).findValuesAsString("last_active");
+    }
+
+    @Test
+    void shouldChooseTheServerThatLeadsTheFewestStreamsAlsoIfItLeadsNoGroup() {
+        String returned = group.followersOf("s").get(1);
+        world.servers.get(returned).kill();
+        world.runFor(Duration.ofSeconds(5));
+        group.restart(returned, false);
+        group.cluster.awaitHealth();
+        String leader = group.leaderOf(group.neighbour);
+
+        stepDown("s", "");
+
+        assertThat(group.leaderOf("s")).isEqualTo(returned);
+        assertThat(group.leaderOf(group.neighbour)).isEqualTo(leader);
+    }
+
+    @Test
+    void shouldEraseMessagesBeforeAndAfterItInFilesThatHaveTwoNames() {
+        group.fill("s", 1, 30, 200);
+        world.runFor(CHECKPOINT_TIME);
+
+        client.insist("STREAM.MSG.DELETE.s", "{'seq':5}", any -> true);
+        stepDown();
+        client.insist("STREAM.MSG.DELETE.s", "{'seq':10}", any -> true);
+        world.runFor(CHECKPOINT_TIME);
+
+        for (String server : List.copyOf(world.servers.keySet())) {
+            group.restart(server, true);
+            assertThat(group.sequencesAt(server, "s")).hasSize(28).doesNotContain(5L, 10L);
+            assertThat(new Damage(world, world.servers.get(server).disk)
+                            .toMessages(number -> number == 5 || number == 10))
+                    .isZero();
+        }
+    }
+
+    @Test
+    void shouldRepairDamageThatItHasTakenAlongOnAllServers() {
+        group.fill("s", 1, 30, 200);
+        world.runFor(CHECKPOINT_TIME);
+        for (SimulatedServer server : world.servers.values()) {
+            int share = server.name.charAt(1) - '1';
+            assertThat(new Damage(world, server.disk).toMessages(number -> number < 20 && number % 3 == share))
+                    .isPositive();
+        }
+
+        stepDown();
+
+        world.servers
+                .keySet()
+                .forEach(server -> assertThat(group.sequencesAt(server, "s")).hasSize(30));
+    }
+
+    @Test
+    void shouldSucceedWithoutOneServerWhichFetchesTheStreamLater() {
+        group.fill("s", 1, 30, 200);
+        List<String> followers = group.followersOf("s");
+        world.servers.get(followers.get(0)).kill();
+        world.runFor(Duration.ofSeconds(5));
+
+        stepDownTo(followers.get(1));
+        group.fill("s", 31, 35, 200);
+        group.restart(followers.get(0), true);
+
+        assertThat(group.sequencesAt(followers.get(0), "s")).hasSize(35);
+    }
+
+    @Test
+    void shouldKeepTheLeaderIfTheSuccessorCannotWriteItsExport() {
+        group.fill("s", 1, 30, 200);
+        String leader = group.leaderOf("s");
+        String next = group.followersOf("s").get(0);
+        world.servers.get(next).disk.failWrites(file -> file.toString().contains("waiting"));
+
+        group.orderStepDown("s", next);
+        world.runFor(Duration.ofSeconds(6));
+
+        group.fill("s", 31, 31, 200);
+        assertThat(group.leaderOf("s")).isEqualTo(leader);
+        assertThat(world.story).anyMatch(line -> line.contains("cannot take over stream"));
+        world.runFor(Duration.ofSeconds(15));
+        assertThat(group.cluster.filesOfStreams()).noneMatch(file -> file.contains("waiting"));
     }
 }
