@@ -5,6 +5,7 @@ import dev.natsbroker.broker.config.LimitOptions;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.lane.LaneReceiver;
+import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.Subscription;
@@ -35,6 +36,7 @@ final class AccountOnLane implements StreamHost {
     private final Replicas replicas;
     private final Supplier<@Nullable Account> systemAccount;
     private final ServedSubjects served;
+    private @Nullable StreamShare share;
     private boolean isWithdrawn;
 
     AccountOnLane(
@@ -101,8 +103,10 @@ final class AccountOnLane implements StreamHost {
 
     @Override
     public Subscription subscribe(String subject, @Nullable String queue, LaneReceiver receiver) {
-        Subscription subscription = new Subscription(
-                lane.intake().sinkOf(receiver), bytes(subject), queue == null ? null : bytes(queue), SID);
+        MessageSink sink = receiver instanceof StreamShare.Gate gate
+                ? gate.sinkIn(lane.intake())
+                : lane.intake().sinkOf(receiver);
+        Subscription subscription = new Subscription(sink, bytes(subject), queue == null ? null : bytes(queue), SID);
         account.interest().add(subscription);
         return subscription;
     }
@@ -114,6 +118,14 @@ final class AccountOnLane implements StreamHost {
             served.add(subscription, receiver);
         }
         return subscription;
+    }
+
+    @Override
+    public LaneReceiver withinShare(LaneReceiver receiver) {
+        if (share == null) {
+            share = replicas.storage.newShare();
+        }
+        return share == null ? receiver : share.new Gate(receiver);
     }
 
     @Override

@@ -14,11 +14,14 @@ public final class AttachedLog {
     private final LaneStores stores;
     private final LaneResources lane;
     private final LaneLog log;
+    private final LogShares shares;
 
-    AttachedLog(LaneStores stores, LaneResources lane, LaneLog log, SharedLog opened) {
+    AttachedLog(LaneStores stores, LaneResources lane, LaneLog log, SharedLog opened, LogShares shares) {
         this.stores = stores;
         this.lane = lane;
         this.log = log;
+        this.shares = shares;
+        log.divide(shares);
         // A commit takes long enough for the leader to write its streams' files meanwhile.
         log.opened(
                 opened,
@@ -38,8 +41,9 @@ public final class AttachedLog {
         return new StreamCopy(stores, storage, definition);
     }
 
-    /** Takes the log off the lane. */
+    /** Takes the log off the lane, when its streams have stopped. */
     public void detach() {
+        shares.close();
         lane.remove(log);
     }
 }

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A stream in files.
@@ -49,6 +50,12 @@ record FileStorage(LaneResources lane, LaneLog log, FileStreamStore store) imple
             log.commits().await(logPosition(), retry);
         }
         return false;
+    }
+
+    @Override
+    public @Nullable StreamShare newShare() {
+        LogShares shares = log.shares();
+        return shares == null ? null : shares.newShare();
     }
 
     @Override

@@ -94,9 +94,13 @@ public record LaneFactory(
         return new LaneIntake(
                 lane,
                 options.maxBufferedMessages(),
-                Math.min(options.maxBufferedBytes(), Math.max(BUFFERED_LEAST, ProcessMemory.heapMax() / HEAP_SHARE)),
+                bufferedBytesMax(),
                 (receiver, failure) -> report(receiver.getClass().getSimpleName() + " on " + lane, failure),
                 interceptor::receiver);
+    }
+
+    long bufferedBytesMax() {
+        return Math.min(options.maxBufferedBytes(), Math.max(BUFFERED_LEAST, ProcessMemory.heapMax() / HEAP_SHARE));
     }
 
     private void report(String who, Throwable failure) {

@@ -28,6 +28,7 @@ final class LaneLog implements LogListener {
     private volatile @Nullable String failure;
     private UnwrittenTails tails = UnwrittenTails.writtenAtOnce(Long.MAX_VALUE);
     private ReadCache readCache = new ReadCache();
+    private @Nullable LogShares shares;
     private Runnable onLost = () -> {};
 
     /**
@@ -109,6 +110,17 @@ final class LaneLog implements LogListener {
         available = true;
     }
 
+    /** Has the streams take turns at the log, and only the publishers of the busy ones pause when it does not keep up. */
+    void divide(LogShares among) {
+        shares = among;
+    }
+
+    /** Null unless the log is {@linkplain #divide divided}. */
+    @Nullable
+    LogShares shares() {
+        return shares;
+    }
+
     /** Closes the log; {@code whenClosed} runs on the lane, at once if the log is not open. */
     void close(Runnable whenClosed) {
         SharedLog own = current.get();
@@ -135,7 +147,7 @@ final class LaneLog implements LogListener {
     /**
      * Writes what the batch has changed.
      *
-     * @return whether publishers should be slowed down
+     * @return whether all publishers of the lane should be slowed down
      */
     boolean commit() {
         commits().logAll();
@@ -145,7 +157,11 @@ final class LaneLog implements LogListener {
         }
         own.commit(!commits().isEmpty());
         tails.writePostponed();
-        return own.isOverloaded();
+        if (shares == null) {
+            return own.isOverloaded();
+        }
+        shares.review();
+        return false;
     }
 
     JournalFigures figures() {

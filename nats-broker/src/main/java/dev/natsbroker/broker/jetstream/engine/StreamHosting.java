@@ -7,8 +7,11 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.lane.Lane;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 
 /** What a cluster needs of the engine: lanes for its logs, and stores for streams with one replica. Thread-safe, except where noted. */
 public final class StreamHosting {
@@ -16,6 +19,7 @@ public final class StreamHosting {
     private final JetStream.Setup setup;
     private final LaneStores stores;
     private final List<LaneResources> lanes;
+    private final Map<Lane, BacklogSpace> backlogs;
     private final List<JetStreamRecovery.Recovered> stored;
     private final Path directory;
     private final AtomicInteger turn = new AtomicInteger();
@@ -29,6 +33,10 @@ public final class StreamHosting {
         this.setup = setup;
         this.stores = stores;
         this.lanes = lanes;
+        this.backlogs = lanes.stream()
+                .collect(Collectors.toUnmodifiableMap(
+                        LaneResources::lane,
+                        any -> new BacklogSpace(setup.laneFactory().bufferedBytesMax())));
         this.stored = stored;
         this.directory = directory;
     }
@@ -49,11 +57,16 @@ public final class StreamHosting {
     }
 
     /** Has {@code lane}, on which this is called, commit {@code log} at the end of each batch. */
-    public AttachedLog attach(Lane lane, SharedLog log) {
+    public AttachedLog attach(Lane lane, SharedLog log, LogWindow window) {
         LaneResources host =
                 lanes.stream().filter(each -> each.lane() == lane).findFirst().orElseThrow();
         StreamServices shared = host.shared().withCommits(setup.laneFactory().commitsOf(lane));
-        return new AttachedLog(stores, host, new LaneLog(host.number(), shared, setup.log()), log);
+        return new AttachedLog(
+                stores,
+                host,
+                new LaneLog(host.number(), shared, setup.log()),
+                log,
+                new LogShares(lane, window, Objects.requireNonNull(backlogs.get(lane))));
     }
 
     /** What a store needs that writes to {@code log}. */

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Where a stream lives: its store, and the lane and log it shares with others. Called on that lane, except for {@link #lane}. */
 interface StreamStorage {
@@ -33,6 +34,11 @@ interface StreamStorage {
     /** See {@link dev.natsbroker.broker.jetstream.stream.core.StreamHost#claimLease}. */
     default boolean claimLease(Runnable retry) {
         return true;
+    }
+
+    /** A share of the log for the stream; null unless the log is replicated. */
+    default @Nullable StreamShare newShare() {
+        return null;
     }
 
     /** The position after the last entry of the log; 0 without one. */

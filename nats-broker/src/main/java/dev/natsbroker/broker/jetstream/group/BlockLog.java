@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.group;
 
+import dev.natsbroker.broker.jetstream.engine.LogWindow;
 import dev.natsbroker.broker.jetstream.journal.JournalFailedException;
 import dev.natsbroker.broker.jetstream.journal.JournalFigures;
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The log of a group as its stores see it. On the leader it gathers their effects into {@linkplain Block blocks}: while one is on its way, the
  * next one grows. A block ends only between two tasks of the lane, so that what belongs together is committed together. Owned by the lane.
  */
-final class BlockLog implements SharedLog {
+final class BlockLog implements SharedLog, LogWindow {
 
     /** What the log notifies its group of. */
     interface Listener {
@@ -43,6 +44,9 @@ final class BlockLog implements SharedLog {
     /** How long deliveries and acknowledgements that nobody waits for are gathered. */
     private static final Duration UNAWAITED_DELAY = Duration.ofMillis(10);
 
+    /** For so long after a stream has written, the others leave room for its next message. */
+    private static final Duration SHARED_TIME = Duration.ofSeconds(10);
+
     private final Pace pace;
     private final Executor lane;
     private final Listener listener;
@@ -53,6 +57,10 @@ final class BlockLog implements SharedLog {
     private long durable;
     private long leaseEndNanos;
     private long lastCommitNanos;
+    private long lastWriter;
+    private long writerChangedAt;
+    private boolean hasWriterChanged;
+    private boolean isShared;
     private boolean isDelaying;
     private boolean isOverdue;
     private volatile boolean isFull;
@@ -105,6 +113,11 @@ final class BlockLog implements SharedLog {
         }
         gathered.putInt(length).put(type).putLong(asset).put(bytes, offset, length);
         position += size;
+        if (asset != lastWriter && type > 0) {
+            hasWriterChanged = lastWriter != 0;
+            isShared = hasWriterChanged;
+            lastWriter = asset;
+        }
         return position;
     }
 
@@ -140,10 +153,36 @@ final class BlockLog implements SharedLog {
                 ? emptyBlock(BUFFER_BYTES)
                 : gathered.position(Block.HEADER_BYTES);
         isOverdue = false;
+        reviewWriters(begun);
         term.propose(block).thenRun(() -> {
             renewLease(begun);
             confirmed(end);
         });
+    }
+
+    /** Once for each block, so that no clock is read for a message. */
+    private void reviewWriters(long now) {
+        if (hasWriterChanged) {
+            hasWriterChanged = false;
+            writerChangedAt = now;
+        } else if (now - writerChangedAt > SHARED_TIME.toNanos()) {
+            isShared = false;
+        }
+    }
+
+    @Override
+    public boolean isShared() {
+        return isShared;
+    }
+
+    @Override
+    public boolean isBlockFull() {
+        return gathered.position() - Block.HEADER_BYTES >= FULL_BYTES;
+    }
+
+    @Override
+    public long blockStart() {
+        return position + Block.HEADER_BYTES - gathered.position();
     }
 
     /** Where all commits take longer than a lease, consumers still have to deliver; one commit that a pause has held up extends nothing. */

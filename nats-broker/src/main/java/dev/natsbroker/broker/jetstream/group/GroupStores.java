@@ -86,7 +86,7 @@ final class GroupStores implements BlockLog.Listener {
         this.replica = replica;
         this.fence = note.fence();
         this.log = new BlockLog(context.pace(), lane, note.position(), times, this);
-        this.attached = hosting.attach(lane, log);
+        this.attached = hosting.attach(lane, log, log);
         this.folders = new StoreFolders(hosting.fileContext(log), directory);
         this.host = host;
         this.repairs = new Repairs(context, lane, replica, host, this);

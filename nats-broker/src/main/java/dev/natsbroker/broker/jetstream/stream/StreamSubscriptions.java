@@ -74,7 +74,8 @@ final class StreamSubscriptions {
     private void change(String subject) {
         Subscription present = subjects.remove(subject);
         if (present == null) {
-            subjects.put(subject, stream.host().serve(subject, null, stream));
+            subjects.put(
+                    subject, stream.host().serve(subject, null, stream.host().withinShare(stream)));
         } else {
             stream.host().unsubscribe(present);
         }

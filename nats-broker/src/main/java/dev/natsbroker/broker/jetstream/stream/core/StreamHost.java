@@ -45,6 +45,11 @@ public interface StreamHost {
         return subscribe(subject, queue, receiver);
     }
 
+    /** What to subscribe in place of a receiver that stores its messages: it gets them at the pace of the stream's share of its log. */
+    default LaneReceiver withinShare(LaneReceiver receiver) {
+        return receiver;
+    }
+
     /** The stream will stop in a moment: it still gets the requests that are on their way, and has no {@linkplain #claimLease lease} any more. */
     default void withdraw() {}
 

@@ -205,7 +205,8 @@ abstract class OriginLink {
             return;
         }
         byte[] own = consumer;
-        deliveries = stream.host().subscribe(subject, null, message -> received(own, message));
+        deliveries =
+                stream.host().subscribe(subject, null, stream.host().withinShare(message -> received(own, message)));
         health = timers().after(OriginRequest.STALLED_NANOS, this::checkHealth);
     }
 

@@ -1,0 +1,100 @@
+package dev.natsbroker.broker.jetstream.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A stream that is flooded, or has much to repair, gets its share of a group and no more. */
+class BusyNeighbourTest {
+    private static final int FLOOD = 64;
+    private static final String LARGE = "x".repeat(64 << 10);
+
+    private final SharedGroup group = new SharedGroup(1, 3, 1 << 20);
+    private final World world = group.world;
+    private final List<SimulatedClient.Heard> answers = new ArrayList<>();
+
+    @AfterEach
+    void expectNoFaults() {
+        assertThat(world.faults).isEmpty();
+    }
+
+    private void flood() {
+        group.fill("s", 1, 1, 0);
+        group.fill(group.neighbour, 1, 1, 0);
+        for (int i = 0; i < FLOOD; i++) {
+            group.client.ask("s", List.of(), LARGE, answers::add);
+        }
+    }
+
+    private void awaitAnswers() {
+        world.runUntil(Duration.ofMinutes(1), () -> answers.size() == FLOOD);
+        assertThat(answers).hasSize(FLOOD);
+    }
+
+    private List<Long> acknowledged() {
+        return answers.stream()
+                .filter(answer -> !answer.hasStatus(503) && !answer.json().has("error"))
+                .map(answer -> answer.json().path("seq").asLong())
+                .toList();
+    }
+
+    @Test
+    void shouldAcknowledgeTheNeighbourBeforeMostOfAnEarlierFlood() {
+        flood();
+
+        group.fill(group.neighbour, 2, 2, 0);
+
+        assertThat(answers).hasSizeLessThan(FLOOD / 2);
+        awaitAnswers();
+        assertThat(acknowledged())
+                .isEqualTo(LongStream.rangeClosed(2, FLOOD + 1).boxed().toList());
+    }
+
+    @Test
+    void shouldAnswerTheBacklogWhenTheLeaderIsDeposed() {
+        flood();
+        world.runUntil(Duration.ofSeconds(10), () -> !answers.isEmpty());
+
+        group.cluster.endTerms();
+
+        awaitAnswers();
+        assertThat(acknowledged()).isNotEmpty().hasSizeLessThan(FLOOD);
+        assertThat(group.sequencesAt(group.leaderOf("s"), "s")).containsAll(acknowledged());
+    }
+
+    @Test
+    void shouldStoreWhatItAcknowledgesAndNothingElseWhileItStepsDown() {
+        String last = group.followersOf("s").get(0);
+        flood();
+
+        group.lead("s", last);
+
+        awaitAnswers();
+        assertThat(group.info("s").at("/state/messages").asInt())
+                .isEqualTo(1 + acknowledged().size());
+    }
+
+    @Test
+    void shouldRepairAndServeASmallStreamBeforeALargeOne() {
+        String away = group.followersOf("s").get(0);
+        world.servers.get(away).kill();
+        group.fill("s", 1, 160, LARGE.length());
+        group.fill(group.neighbour, 1, 3, 0);
+        world.runFor(Duration.ofSeconds(70)); // the log is cut
+
+        group.restart(away, false);
+        SimulatedServer returned = world.servers.get(away);
+        world.runUntil(Duration.ofMinutes(1), () -> returned.receivedCallBytes > 4 << 20);
+        returned.losesRepairs = true;
+
+        assertThat(group.sequencesAt(away, group.neighbour)).hasSize(3);
+        assertThat(returned.figures().streamProblems()).containsOnlyKeys(new StreamKey("A", "s"));
+        group.lead(group.neighbour, away);
+    }
+}
