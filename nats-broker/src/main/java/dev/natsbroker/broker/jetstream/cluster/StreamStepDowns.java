@@ -15,9 +15,9 @@ import dev.natsbroker.broker.jetstream.model.Placement;
 import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +45,9 @@ public final class StreamStepDowns {
     private final Leadership leadership;
     private final StreamInquiries inquiries;
     private final Consumer<StreamKey> review;
-    private final Set<StreamKey> leaving = new HashSet<>();
+
+    /** The streams that are stepping down, with their successors. */
+    private final Map<StreamKey, String> leaving = new HashMap<>();
 
     /** @param review starts a stream again if it may run */
     StreamStepDowns(
@@ -79,7 +81,7 @@ public final class StreamStepDowns {
             return CompletableFuture.completedFuture(true);
         }
         StreamRecord stream = cluster.catalog().require(key);
-        if (home.isHandingOver() || leaving.contains(key) || stream.movesInPlace()) {
+        if (home.isHandingOver() || leaving.containsKey(key) || stream.movesInPlace()) {
             return Attempts.unavailable();
         }
         SiblingGroups siblings = siblingsOf(stream);
@@ -88,7 +90,7 @@ public final class StreamStepDowns {
                     home, leadership.successors(home.seat(), wanted).get(0));
         }
         String successor = siblings.bestOf(
-                leadership.successorsOfStream(home.seat(), stream.site().copy(), wanted));
+                leadership.successorsOfStream(home.seat(), stream.site().copy(), wanted), leaving.values());
         boolean canMove = stream.move() == null && cluster.roster().leaderOf(MetaGroup.ID) != null;
         if (siblings.isAlone() && (siblings.ledBy(successor) == null || !canMove)) {
             return leadership.stepDown(home, successor);
@@ -99,7 +101,7 @@ public final class StreamStepDowns {
                             : JetStreamError.STREAM_MOVE_IN_PROGRESS)
                     .toException();
         }
-        leaving.add(key);
+        leaving.put(key, successor);
         return move(stream, new StepDownDecisions.Request(key, stream.site().copy(), successor))
                 .whenComplete((done, failure) -> leaving.remove(key));
     }

@@ -1,6 +1,9 @@
 package dev.natsbroker.broker.jetstream.meta;
 
+import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.Roster;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,11 +24,19 @@ import org.jspecify.annotations.Nullable;
  * @param stream a stream with replicas
  */
 public record SiblingGroups(Catalog catalog, Roster roster, StreamRecord stream) {
-    /** Whether the stream can move in place. The catalog tells the version of a server that is down, too. */
+    /**
+     * Whether the stream can move in place. The catalog tells the version of a server that is down. Of the others it may be wrong: what this server
+     * stored while it ran version 0.2.0 lacks that field.
+     */
     public boolean areReachable() {
+        Map<String, Heartbeat> online = roster.online();
         return catalog.servers().values().stream()
                 .filter(server -> !server.removed() || stream.site().servers().contains(server.name()))
-                .allMatch(server -> server.profile().importsStores() && !roster.copiesFilesOnly(server.name()));
+                .allMatch(server -> {
+                    Heartbeat heard = online.get(server.name());
+                    return (heard == null ? server.profile() : heard.profile()).importsStores()
+                            && !roster.copiesFilesOnly(server.name());
+                });
     }
 
     /** Whether no other stream lies in its group. */
@@ -44,13 +55,15 @@ public record SiblingGroups(Catalog catalog, Roster roster, StreamRecord stream)
     /**
      * The successor that leads the fewest streams of these groups, unless it would have to take other streams along. Equal ones take turns, so that
      * repeated step-downs reach every server.
+     *
+     * @param chosen the successors of the step-downs that are under way: many at once must not all choose the same
      */
-    public String bestOf(List<String> successors) {
+    public String bestOf(List<String> successors, Collection<String> chosen) {
         boolean hasFreeGroup = unused() != null || mayGrow();
         String leader = Objects.requireNonNullElse(stream.site().leaderIn(roster), "");
         return successors.stream()
                 .min(Comparator.comparing((String server) -> !hasFreeGroup && ledBy(server) == null)
-                        .thenComparing(this::streamsLedBy)
+                        .thenComparing(server -> streamsLedBy(server) + Collections.frequency(chosen, server))
                         .thenComparing(server -> server.compareTo(leader) < 0)
                         .thenComparing(server -> server))
                 .orElseThrow();

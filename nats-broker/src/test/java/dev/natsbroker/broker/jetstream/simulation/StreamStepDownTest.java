@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -115,6 +116,22 @@ class StreamStepDownTest {
 
         assertThat(group.leaderOf("s")).isEqualTo(returned);
         assertThat(group.leaderOf(group.neighbour)).isEqualTo(leader);
+    }
+
+    @Test
+    void shouldDivideStreamsThatStepDownAtOnceAmongTheOtherServers() {
+        IntStream.range(0, 12).forEach(number -> group.create("more" + number));
+        String leader = group.leaderOf("s");
+        List<String> followers = group.followersOf("s");
+        List<String> led = IntStream.range(0, 12)
+                .mapToObj(number -> "more" + number)
+                .filter(stream -> group.leaderOf(stream).equals(leader))
+                .toList();
+
+        led.forEach(stream -> client.order("STREAM.LEADER.STEPDOWN." + stream, ""));
+        world.runFor(Duration.ofSeconds(5));
+
+        assertThat(led).map(group::leaderOf).hasSameElementsAs(followers);
     }
 
     @Test
