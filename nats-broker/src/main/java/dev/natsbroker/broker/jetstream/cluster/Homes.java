@@ -6,10 +6,12 @@ import dev.natsbroker.broker.jetstream.meta.Site;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The places where this server may change streams now. Owned by the control lane. */
@@ -18,9 +20,13 @@ final class Homes {
     /** A copy, and where it is. */
     record Held(Home home, StreamCopy copy) {}
 
+    /** For so long after a hand-over the other servers may not have heard of it. */
+    private static final Duration NEWS_TIME = Duration.ofSeconds(1);
+
     private final ClusterContext cluster;
     private final LocalHome local;
     private final Map<Long, GroupHome> led = new TreeMap<>();
+    private final List<Long> handedOver = new ArrayList<>();
 
     Homes(ClusterContext cluster) {
         this.cluster = cluster;
@@ -34,6 +40,18 @@ final class Homes {
     /** The groups that this server leads, by their ids. */
     Map<Long, GroupHome> led() {
         return led;
+    }
+
+    /** Remembers a hand-over of a group until a moment after its end. */
+    void noteHandOver(long group, CompletableFuture<?> handOver) {
+        handedOver.add(group);
+        handOver.whenComplete((done, failure) ->
+                cluster.pace().after(NEWS_TIME, cluster.control(), () -> handedOver.remove(Long.valueOf(group))));
+    }
+
+    /** Whether this server is handing a group over, or has just done so. */
+    boolean hasHandedOver(long group) {
+        return handedOver.contains(group);
     }
 
     /** Those that may act on the catalog as this server knows it. */

@@ -103,7 +103,9 @@ public final class Leadership {
     }
 
     private CompletableFuture<Void> handOver(GroupHome home, String server) {
-        return refused(home.handOver(server, onChange));
+        CompletableFuture<Void> handOver = home.handOver(server, onChange);
+        homes.noteHandOver(home.seat().group().id(), handOver);
+        return refused(handOver);
     }
 
     private static CompletableFuture<Void> refused(CompletableFuture<Void> handOver) {

@@ -88,10 +88,10 @@ public final class StreamInquiries {
         return homes.running(key) != null;
     }
 
-    /** Whether this server has stopped the stream to hand it over. */
+    /** Whether this server has stopped the stream to hand it over, so that others may still take it for the leader. */
     public boolean restsHere(StreamRecord stream) {
         GroupHome home = homes.led().get(stream.site().group());
-        return home != null && (home.isResting() || stream.movesInPlace());
+        return home == null ? homes.hasHandedOver(stream.site().group()) : home.isResting() || stream.movesInPlace();
     }
 
     /** Completes once it is sure that this server still leads the stream, so that it knows every acknowledged message. */
