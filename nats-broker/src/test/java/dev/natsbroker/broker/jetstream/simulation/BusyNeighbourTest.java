@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -54,6 +56,22 @@ class BusyNeighbourTest {
         awaitAnswers();
         assertThat(acknowledged())
                 .isEqualTo(LongStream.rangeClosed(2, FLOOD + 1).boxed().toList());
+    }
+
+    @Test
+    void shouldCommitInLargeBlocksOnceTheNeighbourHasFallenSilent() {
+        group.fill(group.neighbour, 1, 1, 0);
+        group.fill("s", 1, 1, 0);
+        world.runFor(Duration.ofSeconds(11));
+        group.fill("s", 2, 2, 0);
+        Map<Long, Integer> acksByTime = new HashMap<>();
+
+        for (int i = 0; i < FLOOD; i++) {
+            group.client.ask("s", List.of(), LARGE, ack -> acksByTime.merge(world.nanoTime(), 1, Integer::sum));
+        }
+        world.runFor(Duration.ofSeconds(5));
+
+        assertThat(acksByTime.values()).anyMatch(acks -> acks >= FLOOD / 2);
     }
 
     @Test
