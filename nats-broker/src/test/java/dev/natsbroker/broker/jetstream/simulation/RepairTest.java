@@ -283,6 +283,24 @@ class RepairTest {
     }
 
     @Test
+    void shouldEndTheBatchOfAnotherClientWhenADirectGetFindsDamage() {
+        create("s");
+        publish("s", 600);
+        stopAll();
+        List.of("S1", "S2", "S3").forEach(this::start);
+        cluster.awaitHealth();
+        world.runFor(SETTLING);
+        damage("S2", number -> number == 1);
+
+        List<SimulatedClient.Heard> answers = new ArrayList<>();
+        client.get(world.servers.get("S2"), "s", "{'seq':2,'batch':600}", answers::add);
+        client.get(world.servers.get("S2"), "s", "{'seq':1}", any -> {});
+        world.runFor(SETTLING);
+
+        assertThat(answers).last().matches(answer -> answer.hasStatus(503));
+    }
+
+    @Test
     void shouldTellOfAConsumerWhoseFilesHaveGoneAndFetchIt() throws IOException {
         create("s");
         addConsumer("c");

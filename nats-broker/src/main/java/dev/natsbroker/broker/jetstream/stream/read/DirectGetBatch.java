@@ -55,6 +55,9 @@ final class DirectGetBatch {
     private void step() {
         isGoingOn = false;
         if (!stream.isActive()) {
+            if (stream.host().isReplicated()) { // another replica can answer
+                answers.forEach(pending -> refuse(pending.reply));
+            }
             answers.clear();
             return;
         }
