@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -78,17 +79,18 @@ final class GroupStores implements BlockLog.Listener {
             GroupHost host,
             Path directory,
             GroupNote note,
-            CommitTimes times) {
+            CommitTimes times,
+            LongPredicate isBeingExported) {
         this.context = context;
         this.lane = lane;
         this.replica = replica;
         this.fence = note.fence();
         this.log = new BlockLog(context.pace(), lane, note.position(), times, this);
-        this.attached = hosting.attach(lane, log);
+        this.attached = hosting.attach(lane, log, log);
         this.folders = new StoreFolders(hosting.fileContext(log), directory);
         this.host = host;
         this.repairs = new Repairs(context, lane, replica, host, this);
-        this.cleanup = new ExportCleanup(context, lane, folders.imports(), host, members::containsKey);
+        this.cleanup = new ExportCleanup(context, lane, folders.imports(), host, members::containsKey, isBeingExported);
     }
 
     CompletableFuture<Void> open(GroupNote note, boolean scrubs) {
