@@ -94,7 +94,7 @@ final class SimulatedNames {
     List<Path> list(Path directory) {
         List<Path> found = new ArrayList<>();
         for (Path path : shown.tailMap(directory, false).keySet()) {
-            if (!path.startsWith(directory)) {
+            if (!path.toString().startsWith(directory.toString())) { // "a.tmp" sorts between "a" and "a/b"
                 break;
             }
             if (directory.equals(path.getParent())) {

@@ -95,7 +95,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     private final StreamResumption resumption;
     private final AccountSuspension suspension;
     private final long unwrittenMax;
-    private volatile CompletableFuture<Void> restarts = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<Void> disabling = CompletableFuture.completedFuture(null);
     private List<UnreadableStream> unreadable = List.of();
     private volatile boolean isClustered;
 
@@ -180,7 +180,6 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         for (LaneResources lane : lanes) {
             LaneLog local = lane.local();
             SharedLog opened = logs.open(lane.number(), recovery.startPosition(), lane, local);
-            local.onLost(() -> setup.control().execute(() -> restart(lane.number())));
             lane.lane().execute(() -> local.opened(opened, UnwrittenTails.writtenAtOnce(unwrittenMax)));
             upkeep.start(lane);
         }
@@ -198,18 +197,6 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         return directories;
     }
 
-    /**
-     * Recovers the streams of one lane's log while the other lanes run, see {@link LogRestart}. Called on the control lane.
-     *
-     * @return completes when the streams are served again
-     */
-    CompletableFuture<Void> restart(int lane) {
-        LogRestart restart = new LogRestart(root, logs, stores, unused, lanes.size(), setup, resumption, unwrittenMax);
-        CompletableFuture<Void> done = restarts.exceptionally(failure -> null)
-                .thenComposeAsync(before -> restart.run(lanes.get(lane), accounts.values()), setup.control());
-        restarts = done;
-        return done;
-    }
 
     private long usableBytes() {
         try {
@@ -255,8 +242,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     public CompletableFuture<Void> disable(JetStreamAccount account) {
         setup.control().requireCurrent();
         account.disable();
-        // In turn with restarts, which have to find each stream either running or stopped.
-        CompletableFuture<Void> done = restarts.exceptionally(failure -> null)
+        CompletableFuture<Void> done = disabling.exceptionally(failure -> null)
                 .thenComposeAsync(
                         before -> {
                             accounts.remove(account.name(), account);
@@ -265,7 +251,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
                                     : suspension.stop(account);
                         },
                         setup.control());
-        restarts = done;
+        disabling = done;
         return done;
     }
 
@@ -412,7 +398,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
 
     /** Takes nothing more and writes everything. */
     CompletableFuture<Void> closeLanes() {
-        return restarts.exceptionally(failure -> null).thenCompose(done -> closeAll());
+        return disabling.exceptionally(failure -> null).thenCompose(done -> closeAll());
     }
 
     private CompletableFuture<Void> closeAll() {

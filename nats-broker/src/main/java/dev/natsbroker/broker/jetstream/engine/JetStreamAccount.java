@@ -153,17 +153,6 @@ public final class JetStreamAccount {
         context.lane().requireCurrent();
         StreamEntry entry = new StreamEntry(this, stream.config(), stream.created());
         register(entry);
-        adopt(entry, stream, recovered);
-    }
-
-    /** Puts a stream that was recovered while the server runs in its old place; the recovery decides which configuration holds. */
-    void adoptAgain(StreamEntry entry, Stream stream, List<ConsumerEntry> recovered) {
-        context.lane().requireCurrent();
-        takeBack(entry, stream.config(), entry.config());
-        adopt(entry, stream, recovered);
-    }
-
-    private static void adopt(StreamEntry entry, Stream stream, List<ConsumerEntry> recovered) {
         StreamConsumers consumers = new StreamConsumers(entry, stream);
         consumers.adopt(recovered);
         entry.opened(stream, consumers);

@@ -6,7 +6,6 @@ import dev.natsbroker.broker.jetstream.journal.JournalFigures;
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
 import dev.natsbroker.broker.jetstream.journal.LogListener;
 import dev.natsbroker.broker.jetstream.journal.SharedLog;
-import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.store.file.ReadCache;
 import dev.natsbroker.broker.jetstream.store.file.UnwrittenTails;
@@ -17,19 +16,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A log on its lane, with the answers that wait for it. A lane may carry streams of several logs. The log is opened after the recovery of its
- * streams, and may be closed and opened again. Owned by the lane, except for {@link #commands}, {@link #takesStreams} and {@link #failure}.
+ * streams. Owned by the lane, except for {@link #commands}, {@link #takesStreams} and {@link #failure}.
  */
 final class LaneLog implements LogListener {
     private final int lane;
     private final StreamServices shared;
     private final ServerLog serverLog;
-    private volatile LateLog current = new LateLog();
-    private volatile boolean available = true;
+    private final LateLog current = new LateLog();
     private volatile @Nullable String failure;
     private UnwrittenTails tails = UnwrittenTails.writtenAtOnce(Long.MAX_VALUE);
-    private ReadCache readCache = new ReadCache();
+    private final ReadCache readCache = new ReadCache();
     private @Nullable LogShares shares;
-    private Runnable onLost = () -> {};
 
     /**
      * A log that is not open yet.
@@ -53,7 +50,7 @@ final class LaneLog implements LogListener {
         return shared.commits();
     }
 
-    /** Where stores write that are opened now. Thread-safe. */
+    /** Where its stores write. Thread-safe. */
     CommandLog commands() {
         return current;
     }
@@ -85,9 +82,9 @@ final class LaneLog implements LogListener {
         }
     }
 
-    /** Whether new streams can be placed here: the log has not failed, and its streams are not being recovered. Thread-safe. */
+    /** Whether new streams can be placed here: the log has not failed. Thread-safe. */
     boolean takesStreams() {
-        return available && failure == null;
+        return failure == null;
     }
 
     /** Why the log takes nothing more until a restart, or null. Thread-safe. */
@@ -96,18 +93,12 @@ final class LaneLog implements LogListener {
         return failure;
     }
 
-    /** Has {@code recovery} called when entries were lost that the streams have applied already. */
-    void onLost(Runnable recovery) {
-        onLost = recovery;
-    }
 
     /** @param unwritten counts what the streams hold in memory only */
     void opened(SharedLog log, UnwrittenTails unwritten) {
         current.opened(log);
         tails = unwritten;
-        readCache = new ReadCache(); // the old one may hold messages that were lost, and whose sequences are used again
-        commits().resume(log.durablePosition()); // requests for older state do not wait
-        available = true;
+        commits().durable(log.durablePosition()); // requests for older state do not wait
     }
 
     /** Has the streams take turns at the log, and only the publishers of the busy ones pause when it does not keep up. */
@@ -131,18 +122,7 @@ final class LaneLog implements LogListener {
         }
     }
 
-    /** The log was closed to be opened again: the stores that used it never write again. */
-    void reset() {
-        commits().fail(refusal("its streams are being recovered"));
-        current.closed();
-        current = new LateLog();
-        failure = null;
-    }
 
-    /** No more streams are placed here until the log is opened again. Thread-safe. */
-    void suspend() {
-        available = false;
-    }
 
     /**
      * Writes what the batch has changed.
@@ -174,18 +154,7 @@ final class LaneLog implements LogListener {
         commits().durable(position);
     }
 
-    @Override
-    public void lost(long from, long to, Exception cause) {
-        available = false;
-        commits().lost(from, Long.MAX_VALUE, refusal(String.valueOf(cause))); // up to where the log is opened again
-        serverLog.warn(
-                "JetStream: changes were not committed, the streams of lane " + lane + " are recovered: " + cause);
-        onLost.run();
-    }
 
-    private static ApiError refusal(String cause) {
-        return JetStreamError.STREAM_STORE_FAILED.with("the change was not committed, try again: " + cause);
-    }
 
     @Override
     public void failed(JournalFailedException cause) {

@@ -1,30 +1,20 @@
 package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.jetstream.journal.CommandLog;
-import dev.natsbroker.broker.jetstream.journal.JournalFailedException;
 import dev.natsbroker.broker.jetstream.journal.SharedLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of stores that are opened before their log is: during a recovery. It is used for one log only, so that a store whose log was
- * closed can never write to the next one. Owned by the lane.
+ * The log of stores that are opened before their log is: during a recovery. Owned by the lane.
  */
 final class LateLog implements CommandLog {
     private @Nullable SharedLog log;
-    private boolean closed;
-    private long lastPosition;
 
     /** The log was opened. */
     void opened(SharedLog itsLog) {
         log = itsLog;
     }
 
-    /** The log was closed: its stores take no changes any more. */
-    void closed() {
-        lastPosition = log == null ? 0 : log.position();
-        closed = true;
-        log = null;
-    }
 
     /** The log, or null if it is not open. */
     @Nullable
@@ -37,8 +27,7 @@ final class LateLog implements CommandLog {
         if (own != null) {
             return own;
         }
-        IllegalStateException cause = new IllegalStateException("The log is not open: its streams are being recovered");
-        throw closed ? new JournalFailedException("The log was closed", cause) : cause;
+        throw new IllegalStateException("The log is not open: its streams are being recovered");
     }
 
     @Override
@@ -48,7 +37,7 @@ final class LateLog implements CommandLog {
 
     @Override
     public long position() {
-        return closed ? lastPosition : required().position();
+        return required().position();
     }
 
     @Override
@@ -67,6 +56,6 @@ final class LateLog implements CommandLog {
 
     @Override
     public boolean hasFailed() {
-        return closed || required().hasFailed();
+        return required().hasFailed();
     }
 }

@@ -24,9 +24,6 @@ final class PendingChanges {
         return change;
     }
 
-    boolean isEmpty() {
-        return pending.isEmpty();
-    }
 
     /** Completes, on the control lane, when the changes of this moment are durable or have failed; at once if there are none. */
     CompletableFuture<Boolean> settled() {

@@ -276,8 +276,8 @@ public final class StreamConsumers {
         entry.account().resources().removeConsumer();
     }
 
-    /** Stops the stream and its consumers to recover them: nothing of what they hold in memory counts any more. */
-    void discard() {
+    /** Stops the stream and its consumers: nothing of what they hold in memory counts any more. */
+    private void discard() {
         try {
             stream.stop(false);
         } finally {

@@ -57,12 +57,12 @@ public final class StreamEntry {
         return config;
     }
 
-    /** The stream, or null while it is being made or recovered; any thread may ask. */
+    /** The stream, or null while it is being made; any thread may ask. */
     public @Nullable Stream stream() {
         return stream;
     }
 
-    /** The consumers, or null while the stream is being made or recovered. Any thread may ask for them; they are owned by the stream's lane. */
+    /** The consumers, or null while the stream is being made. Any thread may ask for them; they are owned by the stream's lane. */
     public @Nullable StreamConsumers consumers() {
         return consumers;
     }
@@ -94,11 +94,6 @@ public final class StreamEntry {
         waiting.clear();
     }
 
-    /** The stream is being recovered: what is asked of it waits until it is {@linkplain #opened opened} again. */
-    void suspend() {
-        stream = null;
-        consumers = null;
-    }
 
     /** The stream could not be made: what waits for it fails, because there is none. */
     void failed() {

@@ -4,7 +4,6 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
-import dev.natsbroker.broker.jetstream.stream.Stream;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -125,17 +124,6 @@ public final class StreamRestores {
         List.copyOf(running.values()).forEach(this::abort);
     }
 
-    /** Takes back everything that is being restored to {@code log}. */
-    void abortAll(LaneLog log) {
-        for (StreamRestore restore : List.copyOf(running.values())) {
-            CompletableFuture<Stream> opened = restore.opened();
-            if (opened.isDone()
-                    && !opened.isCompletedExceptionally()
-                    && opened.join().services() == log.shared()) {
-                abort(restore);
-            }
-        }
-    }
 
     private void discard(StreamRestore restore) {
         account.deleting(

@@ -25,22 +25,7 @@ final class UnusedStreams {
         return streams == null ? List.of() : streams;
     }
 
-    /** The streams on a lane. */
-    List<JetStreamRecovery.Recovered> on(LaneResources lane) {
-        return byAccount.values().stream()
-                .flatMap(List::stream)
-                .filter(stream -> stream.lane() == lane)
-                .toList();
-    }
 
-    /** A stream was recovered again. */
-    void replace(JetStreamRecovery.Recovered again) {
-        List<JetStreamRecovery.Recovered> streams =
-                byAccount.get(again.definition().account());
-        if (streams != null) {
-            streams.replaceAll(each -> each.directory().equals(again.directory()) ? again : each);
-        }
-    }
 
     Collection<String> accounts() {
         return List.copyOf(byAccount.keySet());

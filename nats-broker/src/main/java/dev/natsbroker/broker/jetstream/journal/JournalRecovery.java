@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class JournalRecovery implements LogRecovery {
-    private static final int ALL_LANES = -1;
     private static final Pattern LANE = Pattern.compile("lane-(\\d{1,9})");
 
     /** Each start begins at a multiple of this, far beyond what a crash can have hidden: no position is used twice. */
@@ -43,8 +42,6 @@ public final class JournalRecovery implements LogRecovery {
 
     private final Disk disk;
     private final Path directory;
-    /** The only lane that is recovered, or {@link #ALL_LANES}. */
-    private final int only;
 
     private final List<LaneRecovery> lanes = new ArrayList<>();
     private final List<Integer> laneNumbers = new ArrayList<>();
@@ -56,22 +53,10 @@ public final class JournalRecovery implements LogRecovery {
 
     /** A recovery of the store's journals in {@code directory} ({@code <store>/journal}). */
     public JournalRecovery(Disk disk, Path directory) {
-        this(disk, directory, ALL_LANES);
-    }
-
-    private JournalRecovery(Disk disk, Path directory, int only) {
         this.disk = disk;
         this.directory = directory;
-        this.only = only;
     }
 
-    /**
-     * A recovery of one lane's journal, which is closed, while the others are written to. The journal may have been closed because a write
-     * or force has failed, so entries may be missing at its end although the operating system runs on.
-     */
-    static JournalRecovery ofLane(Disk disk, Path directory, int lane) {
-        return new JournalRecovery(disk, directory, lane);
-    }
 
     /** Whether {@code position} was given before the start that {@code checkpoint} was made in or after: that start has decided about it. */
     public static boolean isOfEarlierStart(long position, long checkpoint) {
@@ -114,16 +99,14 @@ public final class JournalRecovery implements LogRecovery {
     @Override
     public boolean scan() throws IOException {
         scanned = true;
-        boolean isOfThisBoot = only == ALL_LANES && BootNote.isOfThisBoot(disk, directory);
+        boolean isOfThisBoot = BootNote.isOfThisBoot(disk, directory);
         for (Path path : disk.list(directory)) {
             Matcher lane = LANE.matcher(String.valueOf(path.getFileName()));
             if (lane.matches() && disk.isDirectory(path)) {
                 int number = Integer.parseInt(lane.group(1));
-                if (only == ALL_LANES || only == number) {
-                    lanes.add(new LaneRecovery(disk, path, isOfThisBoot));
+                lanes.add(new LaneRecovery(disk, path, isOfThisBoot));
                     laneNumbers.add(number);
-                }
-            } else if (only == ALL_LANES && !path.endsWith(BootNote.NAME)) {
+            } else if (!path.endsWith(BootNote.NAME)) {
                 foreign.add(path);
             }
         }
@@ -221,8 +204,6 @@ public final class JournalRecovery implements LogRecovery {
         for (int i = 0; i < lanes.size(); i++) {
             lanes.get(i).finish(startPosition, laneNumbers.get(i) < laneCount);
         }
-        if (only == ALL_LANES) {
-            BootNote.write(disk, directory); // last: what a loss of power has torn must never seem to be of this run
-        }
+        BootNote.write(disk, directory); // last: what a loss of power has torn must never seem to be of this run
     }
 }

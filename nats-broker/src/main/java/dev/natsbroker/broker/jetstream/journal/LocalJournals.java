@@ -20,10 +20,6 @@ public record LocalJournals(Disk disk, Path directory, JournalOptions options, S
         return new JournalRecovery(disk, directory);
     }
 
-    @Override
-    public LogRecovery recovery(int lane) {
-        return JournalRecovery.ofLane(disk, directory, lane);
-    }
 
     @Override
     public SharedLog open(int lane, long startPosition, JournalExecutor owner, LogListener listener)

@@ -7,8 +7,6 @@ public interface LogSource {
     /** A recovery of all logs, before the lanes run. */
     LogRecovery recovery();
 
-    /** A recovery of one lane's log, which was closed, while other lanes run. */
-    LogRecovery recovery(int lane);
 
     /**
      * Opens a lane's log after its recovery. Waits for the device.

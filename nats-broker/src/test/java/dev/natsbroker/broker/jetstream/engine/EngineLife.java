@@ -258,10 +258,6 @@ final class EngineLife implements AutoCloseable {
         return Objects.requireNonNull(served);
     }
 
-    /** Has the streams of one lane recovered while the others go on; what follows from it waits to be moved. */
-    CompletableFuture<Void> restart(int lane) {
-        return control.ask(() -> Objects.requireNonNull(engine).restart(lane)).thenCompose(done -> done);
-    }
 
     boolean hasFailed() {
         return Objects.requireNonNull(engine).hasFailed();

@@ -13,6 +13,6 @@ class EngineSimulationTest {
     /** The log's port is enough: nothing of the engine needs the local journal. */
     @Sweep(20)
     void shouldAnswerTheSameOnLogsInMemory(long seed) throws Exception {
-        new EngineSimulation(seed).runOn(new MemoryLogs(seed, 0));
+        new EngineSimulation(seed).runOn(new MemoryLogs(seed));
     }
 }

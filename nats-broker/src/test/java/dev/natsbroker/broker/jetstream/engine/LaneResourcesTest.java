@@ -22,7 +22,7 @@ class LaneResourcesTest {
     private final LaneFixture fixture = new LaneFixture();
 
     private final StreamServices shared = fixture.streamLane();
-    private final MemoryLogs logs = new MemoryLogs(1, 0);
+    private final MemoryLogs logs = new MemoryLogs(1);
     private final LaneLog first = log();
     private final LaneLog second = log();
     private final LaneResources lane = new LaneResources(0, shared, first, new NoPublishers());

@@ -13,30 +13,19 @@ import java.util.concurrent.Executor;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Logs in memory that behave like replicated ones at their worst. A seed decides how long entries take to become durable, and when a log says
- * that the last ones never will: then it takes nothing more before its streams are recovered. Used by one thread.
- */
+/** Logs in memory whose entries take as long to become durable as a seed decides, as those of replicated logs may. Used by one thread. */
 public final class MemoryLogs implements LogSource {
     private static final long START_STEP = 1L << 40;
 
     private record Entry(long asset, byte type, byte[] bytes, long position) {}
 
     private final Random random;
-    private final int lossOneIn;
     private final Map<Integer, MemoryLog> logs = new TreeMap<>();
-    private int losses;
 
-    /** @param lossOneIn how many steps a log makes on average before it loses entries; 0: it never does */
-    public MemoryLogs(long seed, int lossOneIn) {
+    public MemoryLogs(long seed) {
         this.random = new Random(seed);
-        this.lossOneIn = lossOneIn;
     }
 
-    /** How often entries were lost. */
-    public int losses() {
-        return losses;
-    }
 
     /** Lets nothing more of a log become durable, or everything again. */
     public void hold(int lane, boolean held) {
@@ -52,11 +41,6 @@ public final class MemoryLogs implements LogSource {
         return new Recovery(logs.values());
     }
 
-    @Override
-    public LogRecovery recovery(int lane) {
-        MemoryLog log = logs.get(lane);
-        return new Recovery(log == null ? List.of() : List.of(log));
-    }
 
     @Override
     public SharedLog open(int lane, long startPosition, JournalExecutor owner, LogListener listener) {
@@ -85,7 +69,7 @@ public final class MemoryLogs implements LogSource {
         @Override
         public long append(long asset, byte type, byte[] bytes, int offset, int length) {
             if (ended) {
-                throw new JournalFailedException("Another server leads", new IllegalStateException());
+                throw new JournalFailedException("The log is closed", new IllegalStateException());
             }
             position += length + 16;
             entries.add(new Entry(asset, type, Arrays.copyOfRange(bytes, offset, offset + length), position));
@@ -115,9 +99,7 @@ public final class MemoryLogs implements LogSource {
             if (ended || held) {
                 return;
             }
-            if (lossOneIn > 0 && random.nextInt(lossOneIn) == 0) {
-                lose();
-            } else if (random.nextInt(3) == 0) {
+            if (random.nextInt(3) == 0) {
                 List<Entry> waiting =
                         entries.stream().filter(each -> each.position > durable).toList();
                 durable = waiting.get(random.nextInt(waiting.size())).position;
@@ -126,12 +108,6 @@ public final class MemoryLogs implements LogSource {
             commit(true);
         }
 
-        private void lose() {
-            losses++;
-            ended = true;
-            entries.removeIf(each -> each.position > durable);
-            listener.lost(durable, position, new IOException("Another server leads"));
-        }
 
         @Override
         public boolean hasFailed() {

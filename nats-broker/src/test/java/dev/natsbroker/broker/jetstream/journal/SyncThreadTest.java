@@ -124,10 +124,6 @@ class SyncThreadTest {
             onDurable.accept(position);
         }
 
-        @Override
-        public void lost(long from, long to, Exception cause) {
-            throw new AssertionError(cause);
-        }
 
         @Override
         public void failed(JournalFailedException failure) {

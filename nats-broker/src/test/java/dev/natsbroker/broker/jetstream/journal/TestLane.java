@@ -31,10 +31,6 @@ final class TestLane implements JournalExecutor, LogListener {
         durables.add(position);
     }
 
-    @Override
-    public void lost(long from, long to, Exception cause) {
-        throw new AssertionError("A local journal loses no range", cause);
-    }
 
     @Override
     public void failed(JournalFailedException cause) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * queue of its own, so that nobody waits for a log that holds nothing of theirs. Owned by the lane; nothing is allocated for a message that
  * waits.
  *
- * <p>If the log {@linkplain #lost loses} a range of positions, whoever waits for one of them is refused, and the queue continues.
+ * <p>If the log {@linkplain #fail fails}, whoever waits for what is not durable is refused.
  */
 public final class CommitQueue {
     /** Runs a task when a position is durable, or another one when it is known that it will not be. */
@@ -31,12 +31,6 @@ public final class CommitQueue {
         }
     }
 
-    /**
-     * Positions after {@code from} up to {@code to}, which will never be durable.
-     *
-     * @param why what is answered to those who wait for them
-     */
-    private record Loss(long from, long to, ApiError why) {}
 
     /** Is notified when an entry is durable. */
     interface Waiting {
@@ -74,9 +68,8 @@ public final class CommitQueue {
     private final List<Runnable> unlogged = new ArrayList<>();
     private final Consumer<Throwable> onFailure;
     private long durablePosition;
-    private final List<Loss> losses = new ArrayList<>();
-    /** The end of the last loss; 0 if nothing was ever lost. */
-    private long lostTo;
+    private @Nullable ApiError failure;
+    private long durableAtFailure;
 
     /** @param onFailure receives what an answer has thrown; the answers after it are given nevertheless */
     public CommitQueue(Consumer<Throwable> onFailure) {
@@ -191,16 +184,7 @@ public final class CommitQueue {
 
     /** Why {@code position} will never be durable, or null. */
     private @Nullable ApiError lossOf(long position) {
-        if (position > lostTo) {
-            return null;
-        }
-        for (int i = 0; i < losses.size(); i++) {
-            Loss loss = losses.get(i);
-            if (position > loss.from && position <= loss.to) {
-                return loss.why;
-            }
-        }
-        return null;
+        return position > durableAtFailure ? failure : null;
     }
 
     private void releaseFirst(@Nullable ApiError why) {
@@ -229,31 +213,21 @@ public final class CommitQueue {
         }
     }
 
+
     /**
-     * Positions after {@code from} up to {@code to} will never be durable. Those who wait for them, now or later, are refused with
-     * {@code why} when it is their turn: at the end of a batch, not now, because a stream may be in the middle of a change.
+     * The log has failed: what is not durable yet is lost, and so is everything that follows. Those who wait for it, now or later, are refused
+     * with {@code why} when it is their turn: at the end of a batch, not now, because a stream may be in the middle of a change.
      */
-    public void lost(long from, long to, ApiError why) {
-        losses.add(new Loss(from, to, why));
-        lostTo = Math.max(lostTo, to);
-    }
-
-    /** The log has failed: whatever is not durable yet is {@linkplain #lost lost}, and so is everything that follows. */
     public void fail(ApiError why) {
-        lost(durablePosition, Long.MAX_VALUE, why);
-    }
-
-    /** The log, which may have failed, was opened again and starts at {@code position}: everything after it can become durable. */
-    public void resume(long position) {
-        losses.replaceAll(
-                loss -> loss.to > position ? new Loss(Math.min(loss.from, position), position, loss.why) : loss);
-        lostTo = Math.min(lostTo, position);
-        durable(position);
+        if (failure == null) {
+            failure = why;
+            durableAtFailure = durablePosition;
+        }
     }
 
     /** Why nothing becomes durable any more, or null. */
     public @Nullable ApiError failure() {
-        return lossOf(Long.MAX_VALUE);
+        return failure;
     }
 
     /** Calls {@link Waiting#settled} of {@code stream} at the end of the batch, for what is durable without a journal. */
@@ -285,7 +259,7 @@ public final class CommitQueue {
      * @return whether there were any
      */
     public boolean settle() {
-        if (lostTo > 0 && count > 0) {
+        if (failure != null && count > 0) {
             release();
         }
         if (touched.isEmpty()) {

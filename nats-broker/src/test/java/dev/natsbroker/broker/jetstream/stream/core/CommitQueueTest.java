@@ -146,35 +146,30 @@ class CommitQueueTest {
     }
 
     @Test
-    void shouldRefuseOnlyThoseWhoWaitForALostRange() {
+    void shouldRefuseOnlyThoseWhoWaitForWhatIsLost() {
         // given
         await(10, 1, "r1");
         await(20, 2, "r2");
         await(30, 3, "r3");
-        await(40, 4, "r4");
+        queue.durable(10);
 
         // when
-        queue.lost(10, 30, JetStreamError.STREAM_STORE_FAILED.with("lost"));
+        queue.fail(JetStreamError.STREAM_STORE_FAILED.with("lost"));
         queue.settle();
 
         // then
-        assertThat(told).as("the first is still on its way").isEmpty();
-        queue.durable(10);
-        assertThat(told).containsExactly("1:r1", "failed:r2", "failed:r3");
-        queue.durable(40);
-        assertThat(told).endsWith("4:r4").hasSize(4);
+        assertThat(told).containsExactly("1:r1", "failed:r2", "failed:r3", "settled");
     }
 
     @Test
     void shouldRefuseWhoeverWaitsForALostPositionLater() {
         // given
         queue.durable(10);
-        queue.lost(10, 30, JetStreamError.STREAM_STORE_FAILED.with("lost"));
-        queue.durable(40);
+        queue.fail(JetStreamError.STREAM_STORE_FAILED.with("lost"));
 
         // when
         CompletableFuture<String> lost = queue.future(30, "lost");
-        CompletableFuture<String> durable = queue.future(31, "durable");
+        CompletableFuture<String> durable = queue.future(10, "durable");
         queue.settle();
 
         // then
@@ -182,23 +177,6 @@ class CommitQueueTest {
         assertThat(lost).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("lost");
     }
 
-    @Test
-    void shouldGoOnWhenAFailedLogWasOpenedAgain() {
-        // given
-        queue.durable(10);
-        queue.fail(JetStreamError.STREAM_STORE_FAILED.with("broken"));
-        await(20, 1, "r1");
-
-        // when
-        queue.resume(100);
-        await(110, 2, "r2");
-        await(20, 3, "r3");
-        queue.durable(110);
-
-        // then
-        assertThat(queue.failure()).isNull();
-        assertThat(told).containsExactly("failed:r1", "2:r2", "failed:r3");
-    }
 
     @Test
     void shouldKeepEveryReplyWhileItGrowsAndShrinks() {
