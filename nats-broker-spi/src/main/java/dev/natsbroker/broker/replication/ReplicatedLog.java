@@ -10,8 +10,6 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface ReplicatedLog extends AutoCloseable {
 
-    /** For so long after a leader has proposed a block that is confirmed, no other server leads, unless it hands over or steps down. */
-    Duration LEASE = Duration.ofMillis(250);
 
     /** Receives the events of a log, one at a time and in their order, on any thread. Must not block. */
     interface Listener {

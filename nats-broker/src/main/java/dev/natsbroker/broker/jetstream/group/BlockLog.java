@@ -8,7 +8,6 @@ import dev.natsbroker.broker.jetstream.journal.SharedLog;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.Pace;
 import dev.natsbroker.broker.jetstream.replica.Term;
-import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -41,6 +40,9 @@ final class BlockLog implements SharedLog, LogWindow {
 
     private static final int UNCONFIRMED_BLOCKS_MAX = 3;
     private static final long UNCONFIRMED_BYTES_MAX = 8 << 20;
+    /** Consumers deliver for so long after a block was proposed that is confirmed: a leader that cannot log deliveries must not make many. */
+    private static final Duration LEASE = Duration.ofMillis(250);
+
     /** How long deliveries and acknowledgements that nobody waits for are gathered. */
     private static final Duration UNAWAITED_DELAY = Duration.ofMillis(10);
 
@@ -154,8 +156,9 @@ final class BlockLog implements SharedLog, LogWindow {
                 : gathered.position(Block.HEADER_BYTES);
         isOverdue = false;
         reviewWriters(begun);
-        term.propose(block).thenRun(() -> {
-            renewLease(begun);
+        Term proposer = term;
+        proposer.propose(block).thenRun(() -> {
+            renewLease(begun, proposer.lease());
             confirmed(end);
         });
     }
@@ -185,11 +188,16 @@ final class BlockLog implements SharedLog, LogWindow {
         return position + Block.HEADER_BYTES - gathered.position();
     }
 
-    /** Where all commits take longer than a lease, consumers still have to deliver; one commit that a pause has held up extends nothing. */
-    private void renewLease(long proposedAt) {
+    /**
+     * Where all commits take longer than a lease, consumers still have to deliver; one commit that a pause has held up extends nothing.
+     *
+     * @param promised for how long from now no other server leads
+     */
+    private void renewLease(long proposedAt, Duration promised) {
         long took = pace.nanoTime() - proposedAt;
         long usual = Math.min(took, lastCommitNanos);
-        leaseEndNanos = proposedAt + Math.max(ReplicatedLog.LEASE.toNanos(), usual + usual / 4);
+        long wanted = Math.max(LEASE.toNanos(), usual + usual / 4);
+        leaseEndNanos = proposedAt + Math.min(wanted, took + promised.toNanos());
         lastCommitNanos = took;
         times.add(took);
     }

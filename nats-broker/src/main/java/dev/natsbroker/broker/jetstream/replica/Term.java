@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.replication.LogMark;
 import dev.natsbroker.broker.replication.ReplicatedLog;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +43,11 @@ public final class Term {
         log.propose(number, block);
         onProposed.accept(block.length);
         return committed;
+    }
+
+    /** See {@link ReplicatedLog#lease}. */
+    public Duration lease() {
+        return hasEnded ? Duration.ZERO : log.lease();
     }
 
     /** How many blocks are on their way. */

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class AdversarialGroup {
 
+    /** For so long after a commit no other server leads. */
+    static final Duration LEASE = Duration.ofMillis(250);
+
     /** @param block null for the entry that begins a term */
     private record Entry(long term, byte @Nullable [] block) {}
 
@@ -49,6 +52,7 @@ final class AdversarialGroup {
     private @Nullable Member leader;
     private long term;
     private long committedAt;
+    private long proposedAt;
 
     AdversarialGroup(World world, Set<String> founders) {
         this.world = world;
@@ -91,7 +95,7 @@ final class AdversarialGroup {
         }
         List<Member> candidates =
                 members.values().stream().filter(this::mayLead).toList();
-        if (leader == null && !candidates.isEmpty() && world.hasPassed(ReplicatedLog.LEASE, committedAt)) {
+        if (leader == null && !candidates.isEmpty() && world.hasPassed(LEASE, committedAt)) {
             elect(world.any(candidates));
         }
         commitNext();
@@ -176,7 +180,7 @@ final class AdversarialGroup {
     }
 
     private void commitNext() {
-        if (leader != null && !proposed.isEmpty() && append(leader, proposed.peek())) {
+        if (leader != null && !proposed.isEmpty() && world.nanoTime() - proposedAt >= world.commitDelay.toNanos() && append(leader, proposed.peek())) {
             proposed.remove();
             leader.known = last();
             leader.listener.confirmed(new LogMark(term, last()));
@@ -247,6 +251,7 @@ final class AdversarialGroup {
         public void propose(long itsTerm, byte[] block) {
             if (leader == this && itsTerm == term && server.isAlive()) {
                 proposed.add(block);
+ proposedAt = world.nanoTime();
                 world.at(world.soon(10), AdversarialGroup.this::commitNext);
             }
         }

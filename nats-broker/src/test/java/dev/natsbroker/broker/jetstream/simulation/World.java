@@ -33,6 +33,9 @@ final class World implements Pace {
     /** A server draws from these after how much log it writes a checkpoint. */
     List<Integer> checkpointBytes = List.of(500, 4_000, 100_000);
 
+    /** The least time that the commit of a block takes. */
+    Duration commitDelay = Duration.ZERO;
+
     private final Queue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::number));
     private long now;
