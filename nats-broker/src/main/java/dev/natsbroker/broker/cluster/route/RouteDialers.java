@@ -41,7 +41,8 @@ final class RouteDialers {
 
     /** Connects to those of the {@code configured} servers that are new. */
     void addConfigured(Collection<RouteRequest> configured) {
-        configured.stream().distinct()
+        configured.stream()
+                .distinct()
                 .filter(request ->
                         matching(dialer -> dialer.request().equals(request)).isEmpty())
                 .toList()

@@ -62,8 +62,8 @@ final class ClusterEndpoints {
 
     static List<ApiEndpoint> ofSystem(ApiContext context, ClusterNode node) {
         List<ApiEndpoint> all = new ArrayList<>(new PeerApi(node, new CatalogApi(context, node)).systemEndpoints());
- all.addAll(new RescueApi(node).endpoints());
- return all;
+        all.addAll(new RescueApi(node).endpoints());
+        return all;
     }
 
     private static ApiEndpoint ofMeta(ApiEndpoint single, ApiHandler handler) {

@@ -158,9 +158,11 @@ final class PeerApi {
         List<String> servers = stream.site().servers();
         if (!wanted.namesServer()) {
             return servers.stream()
-        .filter(name -> !wanted.tags().stream().allMatch(Objects.requireNonNull(catalog().servers().get(name)).profile()::hasTag))
-        .findFirst()
-        .orElse(servers.get(0));
+                    .filter(name -> !wanted.tags().stream()
+                            .allMatch(Objects.requireNonNull(catalog().servers().get(name))
+                                    .profile()::hasTag))
+                    .findFirst()
+                    .orElse(servers.get(0));
         }
         List<String> known = catalog().servers().values().stream()
                 .filter(server -> wanted.allowsCluster(server.profile().cluster()))

@@ -24,7 +24,8 @@ record RescueApi(ClusterNode node) {
                 .field("quorum_needed", JsonType.INT, wanted -> wanted.quorum, (wanted, value) -> wanted.quorum = value)
                 .build();
         static final JsonFields<Wanted, Wanted> OF_STREAM = JsonFields.<Wanted, Wanted>of("StreamRescueRequest")
-                .optional("dry_run", JsonType.BOOL, wanted -> wanted.isDryRun, (wanted, value) -> wanted.isDryRun = value)
+                .optional(
+                        "dry_run", JsonType.BOOL, wanted -> wanted.isDryRun, (wanted, value) -> wanted.isDryRun = value)
                 .build();
 
         private long quorum;
@@ -33,7 +34,9 @@ record RescueApi(ClusterNode node) {
 
     List<ApiEndpoint> endpoints() {
         return List.of(
-                ApiEndpoint.of("META.RESCUE", META_TYPE, this::rescueMeta).unguarded().answeredBy(ApiEndpoint.Scope.SERVER, this::rescueMeta),
+                ApiEndpoint.of("META.RESCUE", META_TYPE, this::rescueMeta)
+                        .unguarded()
+                        .answeredBy(ApiEndpoint.Scope.SERVER, this::rescueMeta),
                 ApiEndpoint.of(ApiRequest.OWN_PREFIX + "STREAM.RESCUE.*.*", STREAM_TYPE, this::rescueStream)
                         .unguarded()
                         .answeredBy(ApiEndpoint.Scope.META, this::rescueStream));
@@ -52,16 +55,18 @@ record RescueApi(ClusterNode node) {
         } catch (JetStreamException e) {
             answer.error(e.error());
         }
-        return CompletableFuture.completedFuture(answer.member("server", rescue.server().name())
-                .member("server_id", rescue.server().id())
-                .members(quorums)
-                .build());
+        return CompletableFuture.completedFuture(
+                answer.member("server", rescue.server().name())
+                        .member("server_id", rescue.server().id())
+                        .members(quorums)
+                        .build());
     }
 
     /** A mistyped {@code dry_run} must not be ignored, whatever the configuration says of unknown fields. */
     private CompletionStage<ApiResponse> rescueStream(ApiRequest request) {
         boolean isDryRun = !request.isEmpty()
-                && GoJsonReader.read(request.body(), GoJsonReader.Unknown.REFUSE, Wanted.OF_STREAM, new Wanted()).isDryRun;
+                && GoJsonReader.read(request.body(), GoJsonReader.Unknown.REFUSE, Wanted.OF_STREAM, new Wanted())
+                        .isDryRun;
         return ClusterEndpoints.memberOf(node)
                 .streamRescue()
                 .rescue(new StreamKey(request.token(4), request.token(5)), isDryRun)

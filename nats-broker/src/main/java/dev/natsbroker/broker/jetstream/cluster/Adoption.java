@@ -66,8 +66,9 @@ final class Adoption {
         }
         holder.remove(copy);
         cluster.log()
-                .warn("JetStream: copy " + cluster.numberOf(copy) + " of stream " + Home.keyOf(copy)
-                        + " is not served, because the rescue of the meta group has lost its entry. Its files are kept in the store");
+                .warn(
+                        "JetStream: copy " + cluster.numberOf(copy) + " of stream " + Home.keyOf(copy)
+                                + " is not served, because the rescue of the meta group has lost its entry. Its files are kept in the store");
         return CompletableFuture.completedFuture(false);
     }
 

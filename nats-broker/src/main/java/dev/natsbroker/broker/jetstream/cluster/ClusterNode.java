@@ -202,7 +202,8 @@ public final class ClusterNode {
                 shownPresence(),
                 setup.clock().now().toEpochMilli(),
                 identity.isExtension(),
-                member == null ? Map.of() : member.progress(), recoveryStatus());
+                member == null ? Map.of() : member.progress(),
+                recoveryStatus());
         roster.heard(self, own);
         if (member != null) {
             member.noteLeaders();
@@ -218,7 +219,10 @@ public final class ClusterNode {
         return present == null
                 ? RecoveryStatus.NONE
                 : new RecoveryStatus(
-                        identity.epoch(), present.meta().catalog().rescuedAt(), others.includesAnyOf(present::serverNames), conflict() != null);
+                        identity.epoch(),
+                        present.meta().catalog().rescuedAt(),
+                        others.includesAnyOf(present::serverNames),
+                        conflict() != null);
     }
 
     private void hear(String from, byte[] message) {
@@ -241,7 +245,8 @@ public final class ClusterNode {
             warn(
                     from,
                     "server '" + from + "' is ignored because it has the data of JetStream cluster "
-                            + OtherClusters.nameOf(heartbeat.charter(), heartbeat.recovery().epoch())
+                            + OtherClusters.nameOf(
+                                    heartbeat.charter(), heartbeat.recovery().epoch())
                             + ", and this server that of " + OtherClusters.nameOf(identity.charter(), identity.epoch())
                             + ": start the one that does not belong here with an empty store_dir");
         } else {
@@ -284,8 +289,8 @@ public final class ClusterNode {
 
     private String reasonToWait(Surroundings around) {
         if (Founding.chartersOf(roster.online()).size() > 1) {
-            return "does not know which cluster to join, because the servers " + roster.online().keySet()
-                    + " have the data of different ones: stop those that do not belong here";
+            return "does not know which cluster to join, because the servers "
+                    + roster.online().keySet() + " have the data of different ones: stop those that do not belong here";
         }
         if (around.awaitsHub()) {
             return "waits for the JetStream cluster of its hub: check the leaf node connection of the system account and that the domain is the same, or set"

@@ -79,7 +79,8 @@ record ClusterSurvey(ClusterContext cluster, Seat meta, Groups groups, Homes hom
                 problem = problemOf(group);
             }
             if (problem == null && joined != null && joined.seat().lacksMembers()) {
-                problem = "its group waits for a majority of " + stream.site().servers() + ": start them, or move or scale down the stream";
+                problem = "its group waits for a majority of " + stream.site().servers()
+                        + ": start them, or move or scale down the stream";
             }
             if (problem != null) {
                 problems.put(stream.key(), problem);

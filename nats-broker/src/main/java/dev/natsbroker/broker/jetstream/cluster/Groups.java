@@ -184,7 +184,9 @@ final class Groups {
     private void open(Joined made) {
         GroupRecord group = made.seat.group();
         Continuation how = group.continuation();
-        Joined earlier = how != null && new Predecessor(cluster, identity, group).isTakenOver() ? joined.remove(how.earlier()) : null;
+        Joined earlier = how != null && new Predecessor(cluster, identity, group).isTakenOver()
+                ? joined.remove(how.earlier())
+                : null;
         if (earlier == null) {
             made.seat.open();
         } else {
@@ -196,18 +198,17 @@ final class Groups {
     private void leave(long group) {
         Joined left = joined.remove(group);
         if (left != null) {
- left.watch.close();
+            left.watch.close();
             ReplicaContext replicas = cluster.replicas();
             CompletableFuture<Void> removed = left.seat
                     .close()
-                    .thenCompose(closed -> replicas.write(
-                            cluster.control(), () -> {
-    if (cluster.catalog().hasGivenUp(group)) {
-        ReplicaTransfer.setAside(replicas, directoryOf(group));
-    } else {
-        Folders.remove(replicas.disk(), directoryOf(group));
-    }
-}))
+                    .thenCompose(closed -> replicas.write(cluster.control(), () -> {
+                        if (cluster.catalog().hasGivenUp(group)) {
+                            ReplicaTransfer.setAside(replicas, directoryOf(group));
+                        } else {
+                            Folders.remove(replicas.disk(), directoryOf(group));
+                        }
+                    }))
                     .exceptionally(failure -> {
                         cluster.log()
                                 .warn("JetStream: cannot remove " + directoryOf(group)

@@ -53,14 +53,23 @@ public final class MetaRescue {
     private GroupRecord groupOf(MetaEpoch epoch) {
         Continuation how = epoch.continuation();
         return how == null
-                ? new GroupRecord(MetaGroup.ID, cluster.charter().founders(), cluster.charter().firstLeader())
-                : new GroupRecord(MetaGroup.ID, Continuation.withoutStores(Set.of(how.survivor())), how.survivor(), how);
+                ? new GroupRecord(
+                        MetaGroup.ID,
+                        cluster.charter().founders(),
+                        cluster.charter().firstLeader())
+                : new GroupRecord(
+                        MetaGroup.ID, Continuation.withoutStores(Set.of(how.survivor())), how.survivor(), how);
     }
 
     private Replica replicaOf(MetaEpoch epoch) {
         String name = MetaEpoch.nameOf(epoch.id());
         state.enter(epoch);
-        return new Replica(cluster.replicas(), cluster.control(), cluster.charter().id() + '-' + name, cluster.directory().resolve(name), state);
+        return new Replica(
+                cluster.replicas(),
+                cluster.control(),
+                cluster.charter().id() + '-' + name,
+                cluster.directory().resolve(name),
+                state);
     }
 
     /**
@@ -71,9 +80,13 @@ public final class MetaRescue {
      */
     public int lowerQuorum(long quorum) {
         ReplicaStanding own = ReplicaStanding.of(cluster.self(), identity.store(), seat);
-        int voters = own.voters().isEmpty() ? cluster.charter().founders().size() : own.voters().size();
+        int voters = own.voters().isEmpty()
+                ? cluster.charter().founders().size()
+                : own.voters().size();
         int before = isLowered() ? loweredQuorum : voters / 2 + 1;
-        String obstacle = quorum < 1 || quorum > before ? "raft: rescue quorum must be between 1 and current quorum" : obstacle(own);
+        String obstacle = quorum < 1 || quorum > before
+                ? "raft: rescue quorum must be between 1 and current quorum"
+                : obstacle(own);
         if (obstacle != null) {
             throw JetStreamError.CLUSTER_RESCUE.toException(obstacle);
         }
@@ -84,7 +97,13 @@ public final class MetaRescue {
                         + LOWERED_FOR.toMinutes() + " minutes");
         cluster.parts()
                 .advisories()
-                .publish(null, ClusterAdvisory.metaRescue(cluster.hosting().setup().server(), before, loweredQuorum, new ClusterInfos(cluster).clusterName()));
+                .publish(
+                        null,
+                        ClusterAdvisory.metaRescue(
+                                cluster.hosting().setup().server(),
+                                before,
+                                loweredQuorum,
+                                new ClusterInfos(cluster).clusterName()));
         return before;
     }
 
@@ -118,10 +137,13 @@ public final class MetaRescue {
     void review() {
         if (cluster.roster().leaderOf(MetaGroup.ID) != null) {
             loweredQuorum = 0;
-        } else if (!isExamining && seat.isOpen() && (isLowered() || seat.status().log().voters().size() == 2)) {
+        } else if (!isExamining
+                && seat.isOpen()
+                && (isLowered() || seat.status().log().voters().size() == 2)) {
             isExamining = true;
             MetaEpoch epoch = identity.epoch();
-            ReplicaStanding.gather(cluster, MetaGroup.ID, cluster.roster().online().keySet())
+            ReplicaStanding.gather(
+                            cluster, MetaGroup.ID, cluster.roster().online().keySet())
                     .thenAccept(standings -> consider(epoch, standings))
                     .whenComplete((done, failure) -> isExamining = false);
         }
@@ -133,18 +155,28 @@ public final class MetaRescue {
         boolean isStuck = best != null
                 && best.isVoter()
                 && !best.hasMajorityAmong(standings)
-                && standings.stream().allMatch(each -> !each.isLed() && each.group().equals(best.group()));
-        if (best == null || !isStuck || !best.server().equals(cluster.self()) || !best.isLoaded() || !epoch.equals(identity.epoch())) {
+                && standings.stream()
+                        .allMatch(each -> !each.isLed() && each.group().equals(best.group()));
+        if (best == null
+                || !isStuck
+                || !best.server().equals(cluster.self())
+                || !best.isLoaded()
+                || !epoch.equals(identity.epoch())) {
             return;
         }
-        List<ReplicaStanding> others = standings.stream().filter(each -> !each.equals(best)).toList();
+        List<ReplicaStanding> others =
+                standings.stream().filter(each -> !each.equals(best)).toList();
         // A third server that votes may know of members that this one has missed.
         boolean isLossless = best.hasAllCommitted() && others.stream().noneMatch(ReplicaStanding::isVoter);
-        List<ReplicaStanding> members = others.stream().filter(each -> best.voters().contains(each.server())).toList();
+        List<ReplicaStanding> members = others.stream()
+                .filter(each -> best.voters().contains(each.server()))
+                .toList();
         if (isLowered() && members.size() + 1 >= loweredQuorum
                 || isLossless && members.stream().anyMatch(ReplicaStanding::hasLostLog)) {
             long id = cluster.hosting().setup().random().nextLong(1, Long.MAX_VALUE);
-            follow(epoch.next(id, new Continuation(epoch.id(), seat.group().founders(), best.server(), best.store(), isLossless)));
+            follow(epoch.next(
+                    id,
+                    new Continuation(epoch.id(), seat.group().founders(), best.server(), best.store(), isLossless)));
         }
     }
 
@@ -159,14 +191,17 @@ public final class MetaRescue {
         } catch (IOException e) {
             cluster.log()
                     .error("JetStream: cannot note in " + cluster.directory()
-                            + " that the meta group is continued, which is tried again; check the disk and its free space: " + e);
+                            + " that the meta group is continued, which is tried again; check the disk and its free space: "
+                            + e);
             return;
         }
         cluster.log()
-                .warn("JetStream: the meta group has lost its majority, and continues from server '" + how.survivor() + "'"
-                        + (how.isLossless()
-                                ? ", which has all of it"
-                                : ". Changes of streams that it has missed are lost: check the streams, and remove the servers that are gone"));
+                .warn(
+                        "JetStream: the meta group has lost its majority, and continues from server '" + how.survivor()
+                                + "'"
+                                + (how.isLossless()
+                                        ? ", which has all of it"
+                                        : ". Changes of streams that it has missed are lost: check the streams, and remove the servers that are gone"));
         loweredQuorum = 0;
         seat.replace(groupOf(epoch), () -> replicaOf(epoch));
         heartbeat.run();

@@ -47,7 +47,11 @@ final class MoveTarget {
         StreamRecord stream = cluster.catalog().find(key);
         Move move = stream == null ? null : stream.move();
         Homes.Held target = move == null ? null : homes.find(key, move.target());
-        if (stream == null || target == null || target.home().isOnHold() || stream.movesInPlace() || running.contains(key)) {
+        if (stream == null
+                || target == null
+                || target.home().isOnHold()
+                || stream.movesInPlace()
+                || running.contains(key)) {
             return;
         }
         if (running.size() >= STREAMS_AT_ONCE && stream.frozenAt() == 0) {

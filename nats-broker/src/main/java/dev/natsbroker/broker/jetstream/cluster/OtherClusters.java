@@ -30,7 +30,9 @@ final class OtherClusters {
     static boolean isForeign(Heartbeat heartbeat, StoreIdentity identity) {
         Charter own = identity.charter();
         Charter other = heartbeat.charter();
-        return own != null && other != null && (!own.equals(other) || heartbeat.recovery().epoch().divergesFrom(identity.epoch()));
+        return own != null
+                && other != null
+                && (!own.equals(other) || heartbeat.recovery().epoch().divergesFrom(identity.epoch()));
     }
 
     /** The name of a cluster for an operator. */
@@ -51,7 +53,8 @@ final class OtherClusters {
 
     /** Whether another cluster answers the requests that this server refuses. */
     boolean answerRequests() {
-        return strangers.online().values().stream().anyMatch(other -> leadsMeta(other) && !other.recovery().refusesRequests());
+        return strangers.online().values().stream()
+                .anyMatch(other -> leadsMeta(other) && !other.recovery().refusesRequests());
     }
 
     private static boolean leadsMeta(Heartbeat heartbeat) {
@@ -65,11 +68,15 @@ final class OtherClusters {
         if (online.isEmpty()) {
             return null;
         }
-        boolean isClaimed = online.values().stream().anyMatch(other -> other.recovery().missesMembers());
-        if (!isClaimed && own.leaderOf(MetaGroup.ID) != null && online.values().stream().noneMatch(OtherClusters::leadsMeta)) {
+        boolean isClaimed =
+                online.values().stream().anyMatch(other -> other.recovery().missesMembers());
+        if (!isClaimed
+                && own.leaderOf(MetaGroup.ID) != null
+                && online.values().stream().noneMatch(OtherClusters::leadsMeta)) {
             return null;
         }
-        return "JetStream refuses requests, because the servers " + online.keySet() + " have the data of another JetStream cluster than "
+        return "JetStream refuses requests, because the servers " + online.keySet()
+                + " have the data of another JetStream cluster than "
                 + own.online().keySet()
                 + ". Stop the side whose streams you do not need, and start it with empty store_dirs; if the rest has no majority then, send"
                 + " META.RESCUE. To keep both, disconnect them, and move the streams of one by backup and restore";

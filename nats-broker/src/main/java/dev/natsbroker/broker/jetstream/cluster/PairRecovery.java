@@ -56,7 +56,8 @@ final class PairRecovery {
         return new RescueDecisions(meta)
                 .continueGroup(how, group.servers())
                 .thenAccept(id -> cluster.log()
-                        .info("JetStream: group " + best.group() + " continues as " + cluster.charter().id() + '-' + id
+                        .info("JetStream: group " + best.group() + " continues as "
+                                + cluster.charter().id() + '-' + id
                                 + " from server '" + best.server() + "', which has all of it: the other server "
                                 + (isOtherAway ? "is away, and a stream has to move" : "has lost its log")));
     }
@@ -65,7 +66,9 @@ final class PairRecovery {
     private boolean isAwaited(GroupRecord group) {
         return cluster.catalog().streams().stream().anyMatch(stream -> {
             Move move = stream.move();
-            return move != null && stream.site().group() == group.id() && move.target().leaderIn(cluster.roster()) != null;
+            return move != null
+                    && stream.site().group() == group.id()
+                    && move.target().leaderIn(cluster.roster()) != null;
         });
     }
 }

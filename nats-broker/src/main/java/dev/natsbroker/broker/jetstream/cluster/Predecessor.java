@@ -34,9 +34,12 @@ record Predecessor(ClusterContext cluster, StoreIdentity identity, GroupRecord g
             return;
         }
         boolean isMeta = group.id() == MetaGroup.ID;
-        ReplicaTransfer.Place earlier = place(isMeta ? MetaEpoch.nameOf(how.earlier()) : Long.toString(how.earlier()), how.founders());
-        ReplicaTransfer.Place next = place(isMeta ? MetaEpoch.nameOf(epochAfter(how.earlier())) : Long.toString(group.id()), group.founders());
-        new ReplicaTransfer(cluster.replicas(), earlier, next).run(roleIn(how), !isMeta && identity.hasTakenPart(group));
+        ReplicaTransfer.Place earlier =
+                place(isMeta ? MetaEpoch.nameOf(how.earlier()) : Long.toString(how.earlier()), how.founders());
+        ReplicaTransfer.Place next = place(
+                isMeta ? MetaEpoch.nameOf(epochAfter(how.earlier())) : Long.toString(group.id()), group.founders());
+        new ReplicaTransfer(cluster.replicas(), earlier, next)
+                .run(roleIn(how), !isMeta && identity.hasTakenPart(group));
     }
 
     /** The store may have noted an even later epoch by now. */
@@ -53,6 +56,7 @@ record Predecessor(ClusterContext cluster, StoreIdentity identity, GroupRecord g
     }
 
     private ReplicaTransfer.Place place(String name, Map<String, String> founders) {
-        return new ReplicaTransfer.Place(cluster.charter().id() + '-' + name, cluster.directory().resolve(name), founders);
+        return new ReplicaTransfer.Place(
+                cluster.charter().id() + '-' + name, cluster.directory().resolve(name), founders);
     }
 }

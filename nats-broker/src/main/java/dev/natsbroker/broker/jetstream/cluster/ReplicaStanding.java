@@ -66,7 +66,8 @@ record ReplicaStanding(
     }
 
     /** Those of the servers that are online. Fails unless all of them answer: nobody may be passed over who is only slow, or of an older version. */
-    static CompletableFuture<List<ReplicaStanding>> gather(ClusterContext cluster, long group, Collection<String> servers) {
+    static CompletableFuture<List<ReplicaStanding>> gather(
+            ClusterContext cluster, long group, Collection<String> servers) {
         List<CompletableFuture<ReplicaStanding>> answers = servers.stream()
                 .filter(cluster.roster()::isOnline)
                 .sorted()
@@ -96,6 +97,10 @@ record ReplicaStanding(
 
     /** Whether enough of these vote for an election. */
     boolean hasMajorityAmong(List<ReplicaStanding> all) {
-        return isVoter() && all.stream().filter(other -> other.isVoter() && voters.contains(other.server)).count() > voters.size() / 2;
+        return isVoter()
+                && all.stream()
+                                .filter(other -> other.isVoter() && voters.contains(other.server))
+                                .count()
+                        > voters.size() / 2;
     }
 }

@@ -12,7 +12,8 @@ import java.util.List;
  * @param warning the same for a reader
  * @param streams all streams of the group, which continue together
  */
-public record RescueReport(String server, List<String> givenUp, boolean mayLoseMessages, String warning, List<Kept> streams) {
+public record RescueReport(
+        String server, List<String> givenUp, boolean mayLoseMessages, String warning, List<Kept> streams) {
 
     /**
      * What the survivor has of a stream.

@@ -61,22 +61,25 @@ final class Seat {
 
     /** Whether the group continues another one, and has not admitted a majority of its servers yet. Thread-safe. */
     boolean lacksMembers() {
-        return group.continuation() != null && status().log().voters().size() <= group.servers().size() / 2;
+        return group.continuation() != null
+                && status().log().voters().size() <= group.servers().size() / 2;
     }
 
     /** Opens the replica when the one that it continues is closed. */
     void openAfter(CompletableFuture<?> earlierClosed) {
-        opening = cluster.onControl(earlierClosed.exceptionally(failure -> null)).thenCompose(closed -> tryToOpen());
+        opening =
+                cluster.onControl(earlierClosed.exceptionally(failure -> null)).thenCompose(closed -> tryToOpen());
     }
 
     /** Closes the replica, and opens another one in its place: the meta group has a new epoch. */
     void replace(GroupRecord nextGroup, Supplier<Replica> next) {
         isOpen = false;
-        openAfter(cluster.onControl(opening.thenCompose(done -> replica.close())).whenComplete((closed, failure) -> {
-            isOpen = false;
-            group = nextGroup;
-            replica = next.get();
-        }));
+        openAfter(
+                cluster.onControl(opening.thenCompose(done -> replica.close())).whenComplete((closed, failure) -> {
+                    isOpen = false;
+                    group = nextGroup;
+                    replica = next.get();
+                }));
     }
 
     void open() {
@@ -100,7 +103,7 @@ final class Seat {
 
     private void openFiles() throws IOException {
         if (!isOpen) {
- new Predecessor(cluster, identity, group).takeOver();
+            new Predecessor(cluster, identity, group).takeOver();
             replica.open(group.founders(), identity.isFounding(group), group.firstLeader());
             isOpen = true;
         }

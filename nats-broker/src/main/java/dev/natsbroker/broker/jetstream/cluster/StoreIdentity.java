@@ -33,7 +33,12 @@ final class StoreIdentity {
      * @param epoch that of its meta group; null for the first
      */
     private record Contents(
-            String server, String store, @Nullable Charter charter, Set<Long> groups, boolean isExtension, @Nullable MetaEpoch epoch) {}
+            String server,
+            String store,
+            @Nullable Charter charter,
+            Set<Long> groups,
+            boolean isExtension,
+            @Nullable MetaEpoch epoch) {}
 
     private final RecordFile<Contents> file;
     /** Groups are opened side by side, and each is added to the one file. */

@@ -50,19 +50,24 @@ public final class StreamRescue {
      * @return fails with 10224 if the stream needs no rescue, or none is possible
      */
     public CompletableFuture<RescueReport> rescue(StreamKey key, boolean isDryRun) {
-        GroupRecord group = cluster.catalog().groups().get(cluster.catalog().require(key).site().group());
+        GroupRecord group = cluster.catalog()
+                .groups()
+                .get(cluster.catalog().require(key).site().group());
         if (group == null) {
             throw refusal("the stream has one replica: start its server, or restore it from a backup");
         }
         return ReplicaStanding.gather(cluster, group.id(), group.servers())
                 .exceptionally(failure -> {
-                    throw refusal("not all of " + new TreeSet<>(group.servers())
-                            + " that are online tell what they hold: try again when they have started, and upgrade older versions");
+                    throw refusal(
+                            "not all of " + new TreeSet<>(group.servers())
+                                    + " that are online tell what they hold: try again when they have started, and upgrade older versions");
                 })
                 .thenCompose(standings -> {
                     ReplicaStanding best = survivorOf(group, standings);
                     return cluster.ask(best.server(), CONTENTS, group.id())
-                            .thenCompose(before -> isDryRun ? CompletableFuture.completedFuture(before) : carryOut(group, best, before))
+                            .thenCompose(before -> isDryRun
+                                    ? CompletableFuture.completedFuture(before)
+                                    : carryOut(group, best, before))
                             .thenApply(contents -> report(group, best, contents));
                 });
     }
@@ -74,13 +79,16 @@ public final class StreamRescue {
         ReplicaStanding best = standings.stream()
                 .filter(each -> !each.isEmpty())
                 .max(ReplicaStanding.BY_WORTH)
-                .orElseThrow(() -> refusal("none of " + new TreeSet<>(group.servers())
-                        + " is online with data of the stream: start one that has its disk, or restore the stream from a backup"));
+                .orElseThrow(
+                        () -> refusal(
+                                "none of " + new TreeSet<>(group.servers())
+                                        + " is online with data of the stream: start one that has its disk, or restore the stream from a backup"));
         if (best.isOnHold() ? standings.size() > group.servers().size() / 2 : best.hasMajorityAmong(standings)) {
             throw refusal("a majority of the stream's servers is online, and it continues by itself");
         }
         if (!best.isLoaded()) {
-            throw refusal("server '" + best.server() + "' has the best replica, but has not loaded it: see its log, and try again");
+            throw refusal("server '" + best.server()
+                    + "' has the best replica, but has not loaded it: see its log, and try again");
         }
         return best;
     }
@@ -96,11 +104,13 @@ public final class StreamRescue {
         servers.removeIf(server -> !cluster.roster().isOnline(server));
         servers.add(best.server());
         return new RescueDecisions(meta)
-                .continueGroup(new Continuation(group.id(), group.founders(), best.server(), best.store(), false), servers)
+                .continueGroup(
+                        new Continuation(group.id(), group.founders(), best.server(), best.store(), false), servers)
                 .thenCompose(id -> {
                     cluster.log()
-                            .warn("JetStream: group " + best.group() + " is rescued, and continues as " + cluster.charter().id() + '-' + id
-                                    + ". " + report(group, best, before).warning());
+                            .warn("JetStream: group " + best.group() + " is rescued, and continues as "
+                                    + cluster.charter().id() + '-' + id + ". "
+                                    + report(group, best, before).warning());
                     return cluster.attempts()
                             .repeat(PATIENCE, () -> cluster.ask(cluster.roster().leaderOf(id), CONTENTS, id))
                             .exceptionally(failure -> before);
@@ -108,10 +118,14 @@ public final class StreamRescue {
     }
 
     private static RescueReport report(GroupRecord group, ReplicaStanding best, Contents contents) {
-        List<String> givenUp = group.servers().stream().filter(server -> !server.equals(best.server())).sorted().toList();
+        List<String> givenUp = group.servers().stream()
+                .filter(server -> !server.equals(best.server()))
+                .sorted()
+                .toList();
         String warning = best.hasAllCommitted()
                 ? "Server '" + best.server() + "' has all that was acknowledged."
-                : "What only " + givenUp + " had is lost: messages after last_seq, whose sequences will be given again, the missing ones,"
+                : "What only " + givenUp
+                        + " had is lost: messages after last_seq, whose sequences will be given again, the missing ones,"
                         + " and the latest acknowledgements, consumers, deletions and purges.";
         return new RescueReport(best.server(), givenUp, !best.hasAllCommitted(), warning, contents.streams);
     }
@@ -124,16 +138,22 @@ public final class StreamRescue {
         Map<Long, Long> missing = group.streams().progress().incomplete();
         List<CompletableFuture<RescueReport.Kept>> kept = cluster.catalog().streams().stream()
                 .filter(stream -> stream.site().group() == id)
-                .sorted(Comparator.comparing(StreamRecord::account).thenComparing(stream -> stream.config().name()))
-                .map(stream -> keptOf(stream.key(), group.streams().copy(stream.site().copy()), missing.getOrDefault(stream.site().copy(), 0L)))
+                .sorted(Comparator.comparing(StreamRecord::account)
+                        .thenComparing(stream -> stream.config().name()))
+                .map(stream -> keptOf(
+                        stream.key(),
+                        group.streams().copy(stream.site().copy()),
+                        missing.getOrDefault(stream.site().copy(), 0L)))
                 .toList();
         return CompletableFuture.allOf(kept.toArray(CompletableFuture[]::new))
-                .thenApply(all -> new Contents(kept.stream().map(CompletableFuture::join).toList()));
+                .thenApply(all ->
+                        new Contents(kept.stream().map(CompletableFuture::join).toList()));
     }
 
     private static CompletableFuture<RescueReport.Kept> keptOf(StreamKey key, @Nullable StreamCopy copy, long missing) {
         if (copy == null) { // the survivor has missed its creation
-            return CompletableFuture.completedFuture(new RescueReport.Kept(key.account(), key.name(), 0, 0, StreamInfos.timeOf(0), 0));
+            return CompletableFuture.completedFuture(
+                    new RescueReport.Kept(key.account(), key.name(), 0, 0, StreamInfos.timeOf(0), 0));
         }
         return copy.ask(() -> new RescueReport.Kept(
                 key.account(),

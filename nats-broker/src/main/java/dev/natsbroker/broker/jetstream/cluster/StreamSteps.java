@@ -99,7 +99,9 @@ final class StreamSteps {
         if (account == null || stream.frozenAt() != 0) {
             return null;
         }
-        if (entry == null && (held.home().isOnHold() || catalog.revision() < cluster.roster().rescuedAt())) {
+        if (entry == null
+                && (held.home().isOnHold()
+                        || catalog.revision() < cluster.roster().rescuedAt())) {
             return null; // in the second case, this copy may be one that the cluster has given up
         }
         if (entry == null) {

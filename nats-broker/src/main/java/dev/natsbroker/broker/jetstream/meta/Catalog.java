@@ -144,10 +144,13 @@ public final class Catalog {
 
     void apply(CatalogChange change) {
         if (change.isWhole()) {
-            servers.keySet().retainAll(change.servers().stream().map(ServerRecord::name).toList());
+            servers.keySet()
+                    .retainAll(change.servers().stream().map(ServerRecord::name).toList());
             rescues = List.copyOf(change.rescues());
         } else if (!change.rescues().isEmpty()) {
-            rescues = Stream.concat(rescues.stream(), change.rescues().stream()).distinct().toList();
+            rescues = Stream.concat(rescues.stream(), change.rescues().stream())
+                    .distinct()
+                    .toList();
         }
         change.servers().forEach(server -> servers.put(server.name(), server));
         change.groups().forEach(group -> groups.put(group.id(), group));
@@ -172,7 +175,13 @@ public final class Catalog {
     /** The step from nothing to this. */
     CatalogChange snapshot() {
         return new CatalogChange(
-                revision, List.copyOf(servers.values()), List.copyOf(groups.values()), streams(), List.of(), List.of(), rescues);
+                revision,
+                List.copyOf(servers.values()),
+                List.copyOf(groups.values()),
+                streams(),
+                List.of(),
+                List.of(),
+                rescues);
     }
 
     /** The step from this to a later snapshot. */
@@ -185,10 +194,13 @@ public final class Catalog {
                 snapshot.groups(),
                 snapshot.streams(),
                 groups.values().stream()
-                        .map(GroupRecord::id).filter(id -> snapshot.groups().stream().noneMatch(group -> group.id() == id))
+                        .map(GroupRecord::id)
+                        .filter(id -> snapshot.groups().stream().noneMatch(group -> group.id() == id))
                         .toList(),
                 streams().stream()
                         .map(StreamRecord::key)
-                        .filter(key -> !staying.contains(key)).toList(), snapshot.rescues());
+                        .filter(key -> !staying.contains(key))
+                        .toList(),
+                snapshot.rescues());
     }
 }

@@ -21,7 +21,8 @@ public record CatalogChange(
         List<GroupRecord> groups,
         List<StreamRecord> streams,
         List<Long> removedGroups,
-        List<StreamKey> removedStreams, List<Rescue> rescues) {
+        List<StreamKey> removedStreams,
+        List<Rescue> rescues) {
 
     /** Version 0.2.0 has written no rescues. */
     public CatalogChange {
@@ -40,6 +41,7 @@ public record CatalogChange(
                 new ArrayList<>(),
                 new ArrayList<>(),
                 new ArrayList<>(),
-                new ArrayList<>(), new ArrayList<>());
+                new ArrayList<>(),
+                new ArrayList<>());
     }
 }

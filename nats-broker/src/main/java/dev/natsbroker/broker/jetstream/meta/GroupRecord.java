@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
  * @param firstLeader the server that leads it at first
  * @param continuation how it continues a group that has lost its majority; null if it has begun empty
  */
-public record GroupRecord(long id, Map<String, String> founders, String firstLeader, @Nullable Continuation continuation) {
+public record GroupRecord(
+        long id,
+        Map<String, String> founders,
+        String firstLeader,
+        @Nullable Continuation continuation) {
 
     /** A group that begins empty. */
     public GroupRecord(long id, Map<String, String> founders, String firstLeader) {

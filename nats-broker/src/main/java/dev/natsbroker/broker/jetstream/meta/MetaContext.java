@@ -46,7 +46,10 @@ public record MetaContext(
 
     /** Finds servers with these tags in the place of those to avoid; in another cluster, for all replicas, if the stream's own has none. */
     Placer placerWithTags(StreamRecord stream, List<String> tags, Set<String> avoid) {
-        return placer(stream.account(), stream.config(), wishOf(stream, clusterOf(stream), true, avoid).demanding(tags));
+        return placer(
+                stream.account(),
+                stream.config(),
+                wishOf(stream, clusterOf(stream), true, avoid).demanding(tags));
     }
 
     /** The cluster that a stream is in, or is moving to. */

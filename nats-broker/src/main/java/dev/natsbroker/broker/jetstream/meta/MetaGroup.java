@@ -118,7 +118,7 @@ public final class MetaGroup implements ReplicaState {
     private void take(CatalogChange change) {
         if (change.revision() > catalog.revision()) {
             CatalogChange step = change.isWhole() ? catalog.stepTo(change) : change;
-catalog.apply(step);
+            catalog.apply(step);
             listener.changed(step);
         }
     }
@@ -140,7 +140,9 @@ catalog.apply(step);
     @Override
     public void lead(Term begun) {
         term = begun;
- if (lacksRescue()) { decide(change -> {}); }
+        if (lacksRescue()) {
+            decide(change -> {});
+        }
         listener.roleChanged();
     }
 

@@ -55,9 +55,7 @@ public final class MoveDecisions {
      * @param tags what the new servers must have besides the stream's own placement
      */
     public CompletableFuture<Long> offServer(StreamKey key, String server, List<String> tags) {
-        return begin(
-                key,
-                stream -> meta.placerWithTags(stream, tags, withThoseLeft(Set.of(server), stream)));
+        return begin(key, stream -> meta.placerWithTags(stream, tags, withThoseLeft(Set.of(server), stream)));
     }
 
     private CompletableFuture<Long> begin(StreamKey key, Function<StreamRecord, Placer> placerOf) {

@@ -47,7 +47,9 @@ final class Placer {
         this.wish = wish;
         this.loads = catalog.loadsWithout(new StreamKey(account, config.name()));
         this.placement = Objects.requireNonNullElse(config.placement(), new Placement("", List.of(), ""));
-        this.uniqueTag = uniqueTag == null || Stream.concat(placement.tags().stream(), wish.tags().stream()).anyMatch(tag -> begins(tag, uniqueTag))
+        this.uniqueTag = uniqueTag == null
+                        || Stream.concat(placement.tags().stream(), wish.tags().stream())
+                                .anyMatch(tag -> begins(tag, uniqueTag))
                 ? null
                 : uniqueTag;
     }
@@ -136,7 +138,8 @@ final class Placer {
                         || placement.cluster().equals(server.profile().cluster()))
                 && holds(!server.profile().hasTag(EXCLUDED), "exclude tag set")
                 && placement.tags().stream().allMatch(tag -> matches(server.profile(), tag))
-                && (wish.keep().contains(server.name()) || wish.tags().stream().allMatch(tag -> matches(server.profile(), tag)))
+                && (wish.keep().contains(server.name())
+                        || wish.tags().stream().allMatch(tag -> matches(server.profile(), tag)))
                 && holds(loads.hasSpace(server, config), "insufficient storage");
     }
 

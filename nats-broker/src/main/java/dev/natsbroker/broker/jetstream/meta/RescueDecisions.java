@@ -25,7 +25,8 @@ public record RescueDecisions(MetaContext meta) {
             if (!meta.catalog().groups().containsKey(how.earlier())) {
                 throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
             }
-            GroupRecord next = new GroupRecord(change.revision(), Continuation.withoutStores(servers), how.survivor(), how);
+            GroupRecord next =
+                    new GroupRecord(change.revision(), Continuation.withoutStores(servers), how.survivor(), how);
             change.groups().add(next);
             change.removedGroups().add(how.earlier());
             if (!how.isLossless()) {
@@ -40,7 +41,8 @@ public record RescueDecisions(MetaContext meta) {
     /** After a loss a move begins again: its target may have messages whose sequences the stream will give to others. */
     private static StreamRecord continued(StreamRecord stream, Continuation how, GroupRecord next) {
         UnaryOperator<Site> renamed = site -> site.group() == how.earlier()
-                ? new Site(site.copy(), next.id(), next.servers().stream().sorted().toList())
+                ? new Site(
+                        site.copy(), next.id(), next.servers().stream().sorted().toList())
                 : site;
         Move move = how.isLossless() ? stream.move() : null;
         return new StreamRecord(
@@ -48,7 +50,9 @@ public record RescueDecisions(MetaContext meta) {
                 stream.created(),
                 stream.config(),
                 renamed.apply(stream.site()),
-                move == null ? null : new Move(renamed.apply(move.target()), move.frozenAt(), move.since(), move.origin()),
+                move == null
+                        ? null
+                        : new Move(renamed.apply(move.target()), move.frozenAt(), move.since(), move.origin()),
                 stream.evacuated());
     }
 }

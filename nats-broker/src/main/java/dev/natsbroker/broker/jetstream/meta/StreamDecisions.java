@@ -110,7 +110,9 @@ public final class StreamDecisions {
     public CompletableFuture<Long> adopt(Foundling found) {
         return meta.group().decide(change -> {
             StreamRecord known = catalog.find(new StreamKey(found.account, found.config.name()));
-            if (known != null && known.created().equals(found.created) && known.site().servers().equals(List.of(found.server))) {
+            if (known != null
+                    && known.created().equals(found.created)
+                    && known.site().servers().equals(List.of(found.server))) {
                 return; // the answer to an earlier request was lost
             }
             if (known != null) {

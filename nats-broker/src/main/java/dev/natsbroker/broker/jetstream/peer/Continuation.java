@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
  * @param store the id of that server's store
  * @param isLossless whether that replica is sure to have all that was committed, so that the others can keep what they have
  */
-public record Continuation(long earlier, Map<String, String> founders, String survivor, String store, boolean isLossless) {
+public record Continuation(
+        long earlier, Map<String, String> founders, String survivor, String store, boolean isLossless) {
 
     /** Copies the map. */
     public Continuation {

@@ -73,7 +73,11 @@ public final class Founding {
 
     /** The clusters that these servers belong to. If there are several, only an operator knows the right one. */
     public static List<Charter> chartersOf(Map<String, Heartbeat> online) {
-        return online.values().stream().map(Heartbeat::charter).filter(Objects::nonNull).distinct().toList();
+        return online.values().stream()
+                .map(Heartbeat::charter)
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
     }
 
     private boolean isBackedByAll(Map<String, Heartbeat> online, Surroundings around) {

@@ -28,7 +28,8 @@ public record Heartbeat(
         Presence presence,
         long clockMillis,
         boolean isExtension,
-        @Nullable Map<String, ReplicaProgress> replicas, RecoveryStatus recovery) {
+        @Nullable Map<String, ReplicaProgress> replicas,
+        RecoveryStatus recovery) {
 
     /** Whether a server stays. */
     public enum Presence {
@@ -44,6 +45,6 @@ public record Heartbeat(
         Objects.requireNonNull(backs);
         Objects.requireNonNull(presence);
         leads = Map.copyOf(leads);
- recovery = Objects.requireNonNullElse(recovery, RecoveryStatus.NONE); // version 0.2.0 tells none
+        recovery = Objects.requireNonNullElse(recovery, RecoveryStatus.NONE); // version 0.2.0 tells none
     }
 }

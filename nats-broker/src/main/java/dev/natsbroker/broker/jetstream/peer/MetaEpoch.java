@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param lastLossy the latest of them that may have lost changes of the catalog; 0 for none
  * @param continuation how this one has begun; null for the first
  */
-public record MetaEpoch(List<Long> history, long lastLossy, @Nullable Continuation continuation) {
+public record MetaEpoch(
+        List<Long> history, long lastLossy, @Nullable Continuation continuation) {
 
     /** That of a cluster which has never lost its majority. */
     public static final MetaEpoch FIRST = new MetaEpoch(List.of(), 0, null);

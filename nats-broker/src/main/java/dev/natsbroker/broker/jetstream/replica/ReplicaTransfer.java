@@ -39,8 +39,10 @@ public record ReplicaTransfer(ReplicaContext context, Place earlier, Place next)
         } else if (disk.exists(directory)) {
             rename(disk, directory, aside);
             context.log()
-                    .warn("JetStream: the cluster has continued without a replica of this server, which is not used any more. It may hold"
-                            + " messages that are lost otherwise, and is kept in " + aside + ": delete that when you do not need it");
+                    .warn(
+                            "JetStream: the cluster has continued without a replica of this server, which is not used any more. It may hold"
+                                    + " messages that are lost otherwise, and is kept in " + aside
+                                    + ": delete that when you do not need it");
         }
     }
 

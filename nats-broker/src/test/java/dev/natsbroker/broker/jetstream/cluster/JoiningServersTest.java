@@ -112,14 +112,24 @@ class JoiningServersTest {
         cluster.stop("S2");
         cluster.stop("S3");
 
-        cluster.await("the lower quorum", () -> system.api("META.RESCUE", "{'quorum_needed':1}").path("prev_quorum").asInt(0) == 2);
+        cluster.await(
+                "the lower quorum",
+                () -> system.api("META.RESCUE", "{'quorum_needed':1}")
+                                .path("prev_quorum")
+                                .asInt(0)
+                        == 2);
         String subject = "$BROKER.API.STREAM.RESCUE.APP.s";
-        cluster.await("a dry run", () -> system.once(subject, new Headers(), "{'dry_run':true}").has("streams"));
-        assertThat(ClusterClient.codeOf(system.once(subject, new Headers(), "{'dryrun':true}"))).isEqualTo(10025);
+        cluster.await(
+                "a dry run",
+                () -> system.once(subject, new Headers(), "{'dry_run':true}").has("streams"));
+        assertThat(ClusterClient.codeOf(system.once(subject, new Headers(), "{'dryrun':true}")))
+                .isEqualTo(10025);
         assertThat(app.once(subject, new Headers(), "").isMissingNode()).isTrue();
         JsonNode answer = system.once(subject, new Headers(), "");
 
-        assertThat(answer.path("may_lose_messages").asBoolean(false)).as("%s", answer).isTrue();
+        assertThat(answer.path("may_lose_messages").asBoolean(false))
+                .as("%s", answer)
+                .isTrue();
         assertThat(answer.at("/streams/0/last_seq").asInt(0)).isEqualTo(3);
         app.publish("s", 4, 4);
         startAll("S2", "S3");
@@ -149,7 +159,8 @@ class JoiningServersTest {
         startAll("S1", "S2", "S3");
         ClusterClient app = cluster.connect("S1");
         String placement = "'placement':{'tags':['!is:S1']}";
-        for (String stream : List.of("s", "second", "third")) { // two groups, so that the third shares that of the first
+        for (String stream :
+                List.of("s", "second", "third")) { // two groups, so that the third shares that of the first
             app.create(stream, 2, placement);
             app.publish(stream, 1, 3);
         }
@@ -173,15 +184,25 @@ class JoiningServersTest {
         cluster.names().forEach(cluster::stop);
 
         NatsBroker first = cluster.start("S1", joined("east", null, ""));
-        String remotes = "{name: east, url: \"nats://127.0.0.1:" + first.view().servers().gatewayAddress().getPort() + "\"}";
+        String remotes = "{name: east, url: \"nats://127.0.0.1:"
+                + first.view().servers().gatewayAddress().getPort() + "\"}";
         cluster.start("S2", joined("east", first, ""));
         cluster.start("S4", joined("west", cluster.start("S3", joined("west", null, remotes)), remotes));
 
         for (String server : cluster.names()) {
-            cluster.await(server + " is unwell", () -> cluster.page(server, "/healthz").path("error").asString("").contains("another JetStream cluster"));
+            cluster.await(
+                    server + " is unwell",
+                    () -> cluster.page(server, "/healthz")
+                            .path("error")
+                            .asString("")
+                            .contains("another JetStream cluster"));
         }
         ClusterClient app = cluster.connect("S1");
-        cluster.await("the refusal", () -> app.once("$JS.API.STREAM.NAMES", new Headers(), "").toString().contains("another JetStream cluster"));
+        cluster.await(
+                "the refusal",
+                () -> app.once("$JS.API.STREAM.NAMES", new Headers(), "")
+                        .toString()
+                        .contains("another JetStream cluster"));
     }
 
     private static String joined(String name, @Nullable NatsBroker seed, String remotes) {

@@ -40,7 +40,9 @@ class PlacerTest {
                         null,
                         isOnline ? Heartbeat.Presence.STAYING : Heartbeat.Presence.GONE,
                         0,
-                        false, Map.of(), RecoveryStatus.NONE));
+                        false,
+                        Map.of(),
+                        RecoveryStatus.NONE));
     }
 
     private List<String> place(int replicas, long bytes, @Nullable String uniqueTag) {

@@ -49,7 +49,12 @@ class LostMajorityTest {
     }
 
     private Site siteOf(String name) {
-        return metaLeader().ask(node -> CompletableFuture.completedFuture(node.member().meta().catalog().require(new StreamKey("A", name)).site()));
+        return metaLeader()
+                .ask(node -> CompletableFuture.completedFuture(node.member()
+                        .meta()
+                        .catalog()
+                        .require(new StreamKey("A", name))
+                        .site()));
     }
 
     private void publish(String stream, int sequence) {
@@ -61,7 +66,11 @@ class LostMajorityTest {
     }
 
     private void expectMessages(String stream, int count) {
-        client.insist("STREAM.INFO." + stream, "", info -> info.at("/state/messages").asInt(0) == count && info.at("/state/last_seq").asInt(0) == count);
+        client.insist(
+                "STREAM.INFO." + stream,
+                "",
+                info -> info.at("/state/messages").asInt(0) == count
+                        && info.at("/state/last_seq").asInt(0) == count);
         assertThat(world.faults).isEmpty();
     }
 
@@ -93,7 +102,10 @@ class LostMajorityTest {
     }
 
     private int rescueMeta(String server, int quorum) {
-        return world.servers.get(server).ask(node -> CompletableFuture.completedFuture(node.member().metaRescue().lowerQuorum(quorum)));
+        return world.servers
+                .get(server)
+                .ask(node -> CompletableFuture.completedFuture(
+                        node.member().metaRescue().lowerQuorum(quorum)));
     }
 
     private RescueReport rescueStream(boolean isDryRun) {
@@ -127,7 +139,8 @@ class LostMajorityTest {
         SimulatedServer survivor = world.servers.get(servers.get(0));
 
         empty(servers.get(1));
-        world.runUntil(Duration.ofMinutes(1), () -> world.story.stream().anyMatch(line -> line.contains("continues as")));
+        world.runUntil(
+                Duration.ofMinutes(1), () -> world.story.stream().anyMatch(line -> line.contains("continues as")));
         survivor.disk.takeImageAfter(world.random.nextInt(25), true);
         world.runFor(Duration.ofSeconds(1));
         restart(survivor.name);
@@ -144,7 +157,8 @@ class LostMajorityTest {
         List<String> servers = fill("s", 2);
         String neighbour = IntStream.range(0, 30)
                 .mapToObj(i -> "other" + i)
-                .filter(name -> !fill(name, 2).isEmpty() && siteOf(name).group() == siteOf("s").group())
+                .filter(name -> !fill(name, 2).isEmpty()
+                        && siteOf(name).group() == siteOf("s").group())
                 .findFirst()
                 .orElseThrow();
         kill(servers.get(1));
@@ -197,15 +211,28 @@ class LostMajorityTest {
         RescueReport report = rescueStream(false);
 
         assertThat(report.mayLoseMessages()).isTrue();
-        assertThat(report.streams()).singleElement().extracting(RescueReport.Kept::lastSeq).isEqualTo(3L);
+        assertThat(report.streams())
+                .singleElement()
+                .extracting(RescueReport.Kept::lastSeq)
+                .isEqualTo(3L);
         client.gather("s", "another fourth", ack -> ack.json().path("seq").asInt(0) >= 4);
         restart("S2");
         restart("S3");
-        client.insist("STREAM.INFO.s", "", info -> info.at("/cluster/replicas").size() == 2 && !info.path("cluster").has("desired"));
+        client.insist(
+                "STREAM.INFO.s",
+                "",
+                info -> info.at("/cluster/replicas").size() == 2
+                        && !info.path("cluster").has("desired"));
         cluster.awaitHealth();
-        assertThat(client.insist("STREAM.MSG.GET.s", "{'seq':4}", any -> true).at("/message/data").asString())
+        assertThat(client.insist("STREAM.MSG.GET.s", "{'seq':4}", any -> true)
+                        .at("/message/data")
+                        .asString())
                 .isEqualTo(Base64.getEncoder().encodeToString("another fourth".getBytes(StandardCharsets.UTF_8)));
-        assertThat(world.servers.get("S2").disk.files(file -> file.toString().replace('\\', '/').matches(oldReplica))).isNotEmpty();
+        assertThat(world.servers
+                        .get("S2")
+                        .disk
+                        .files(file -> file.toString().replace('\\', '/').matches(oldReplica)))
+                .isNotEmpty();
         expectMessages("unseen", 3);
     }
 
@@ -246,7 +273,8 @@ class LostMajorityTest {
         world.cutOff.clear();
         world.runFor(Duration.ofSeconds(3));
 
-        assertThat(world.servers.values()).allMatch(server -> server.figures().metaProblem().contains("another JetStream cluster"));
+        assertThat(world.servers.values())
+                .allMatch(server -> server.figures().metaProblem().contains("another JetStream cluster"));
     }
 
     @Test
@@ -261,7 +289,8 @@ class LostMajorityTest {
         restart("S3");
         world.runFor(Duration.ofSeconds(5));
 
-        assertThat(world.servers.values()).allMatch(server -> server.figures().metaProblem().contains("another JetStream cluster"));
+        assertThat(world.servers.values())
+                .allMatch(server -> server.figures().metaProblem().contains("another JetStream cluster"));
         kill("S1", "S2");
         empty("S1");
         empty("S2");
