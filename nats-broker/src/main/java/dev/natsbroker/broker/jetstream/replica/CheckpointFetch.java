@@ -25,6 +25,9 @@ final class CheckpointFetch {
     /** The manifest of thousands of streams has megabytes, and the line may be slow. */
     private static final Duration MANIFEST_TIMEOUT = Duration.ofSeconds(20);
 
+    /** A server that has just started knows its leader before it has the heartbeats of the others. */
+    private static final Duration HEARTBEAT_PATIENCE = Duration.ofSeconds(3);
+
     /** The files of the replica as they are to be; written in the background, when the state is unloaded. */
     interface Replacement {
         Manifest install() throws IOException;
@@ -71,7 +74,11 @@ final class CheckpointFetch {
      * @param trustsOwn whether this replica's manifest says what its files hold
      */
     CompletableFuture<Replacement> fetch(ReplicatedLog log, long index, boolean trustsOwn) {
-        return startOf(log)
+        return new Attempts(context.pace(), lane)
+                .await(
+                        HEARTBEAT_PATIENCE,
+                        () -> isCancelled || !others(log.status()).isEmpty())
+                .thenCompose(isAnyOnline -> startOf(log))
                 .thenComposeAsync(
                         start -> {
                             long least = Math.max(start, index);
