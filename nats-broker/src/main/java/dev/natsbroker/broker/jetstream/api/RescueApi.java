@@ -3,8 +3,10 @@ package dev.natsbroker.broker.jetstream.api;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.cluster.MetaRescue;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.GoJsonException;
 import dev.natsbroker.broker.json.GoJsonReader;
 import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.json.JsonType;
@@ -26,10 +28,12 @@ record RescueApi(ClusterNode node) {
         static final JsonFields<Wanted, Wanted> OF_STREAM = JsonFields.<Wanted, Wanted>of("StreamRescueRequest")
                 .optional(
                         "dry_run", JsonType.BOOL, wanted -> wanted.isDryRun, (wanted, value) -> wanted.isDryRun = value)
+                .optional("server", JsonType.TEXT, wanted -> wanted.server, (wanted, value) -> wanted.server = value)
                 .build();
 
         private long quorum;
         private boolean isDryRun;
+        private String server = "";
     }
 
     List<ApiEndpoint> endpoints() {
@@ -54,6 +58,8 @@ record RescueApi(ClusterNode node) {
             quorums = "\"prev_quorum\":" + rescue.lowerQuorum(quorum) + ",\"new_quorum\":" + quorum;
         } catch (JetStreamException e) {
             answer.error(e.error());
+        } catch (GoJsonException e) {
+            answer.error(JetStreamError.INVALID_JSON.with(String.valueOf(e.getMessage())));
         }
         return CompletableFuture.completedFuture(
                 answer.member("server", rescue.server().name())
@@ -64,14 +70,14 @@ record RescueApi(ClusterNode node) {
 
     /** A mistyped {@code dry_run} must not be ignored, whatever the configuration says of unknown fields. */
     private CompletionStage<ApiResponse> rescueStream(ApiRequest request) {
-        boolean isDryRun = !request.isEmpty()
-                && GoJsonReader.read(request.body(), GoJsonReader.Unknown.REFUSE, Wanted.OF_STREAM, new Wanted())
-                        .isDryRun;
+        Wanted wanted = request.isEmpty()
+                ? new Wanted()
+                : GoJsonReader.read(request.body(), GoJsonReader.Unknown.REFUSE, Wanted.OF_STREAM, new Wanted());
         return ClusterEndpoints.memberOf(node)
                 .streamRescue()
-                .rescue(new StreamKey(request.token(4), request.token(5)), isDryRun)
+                .rescue(new StreamKey(request.token(4), request.token(5)), wanted.server, wanted.isDryRun)
                 .thenApply(report -> ApiResponse.of(STREAM_TYPE)
-                        .member("rescued", !isDryRun)
+                        .member("rescued", !wanted.isDryRun)
                         .inline(GoJson.compact(report))
                         .build());
     }

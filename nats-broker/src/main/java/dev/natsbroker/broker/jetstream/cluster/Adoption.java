@@ -55,7 +55,7 @@ final class Adoption {
         });
     }
 
-    /** A rescue of the meta group has lost the change that placed a copy. One with a single replica is adopted; the others are kept unused. */
+    /** A rescue has left a copy without an entry. One with a single replica is adopted; the others are kept unused. */
     CompletableFuture<?> afterRescue(Home holder, StreamCopy copy, @Nullable StreamRecord known) {
         if (copy.entry() != null) {
             return copy.change(copy::stop);
@@ -68,7 +68,7 @@ final class Adoption {
         cluster.log()
                 .warn(
                         "JetStream: copy " + cluster.numberOf(copy) + " of stream " + Home.keyOf(copy)
-                                + " is not served, because the rescue of the meta group has lost its entry. Its files are kept in the store");
+                                + " is not served, because the cluster was rescued without it. It may hold messages that are lost otherwise, so its files are kept in the store");
         return CompletableFuture.completedFuture(false);
     }
 

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param meta the meta group; null until the server has found its cluster
  * @param groups the other groups that it belongs to
  * @param metaProblem why it is not current with the meta group, or null
+ * @param loweredQuorum how many servers may continue the meta group during a rescue; else 0
  * @param streamProblems what is wrong with the streams that it should hold
+ * @param catchingUp those of them of which it lacks something, by account and name
  * @param elections how often it has become the leader of a group of streams
  * @param commits how many of its blocks were committed
  * @param commitNanos how long they took in all
@@ -25,7 +27,9 @@ public record ClusterFigures(
         @Nullable Group meta,
         List<Group> groups,
         @Nullable String metaProblem,
+        int loweredQuorum,
         Map<StreamKey, String> streamProblems,
+        List<CatchUp> catchingUp,
         long elections,
         long commits,
         long commitNanos) {
@@ -34,7 +38,20 @@ public record ClusterFigures(
 
     /** Of a server that has not found its cluster yet, or cannot tell. */
     public static final ClusterFigures UNFOUNDED =
-            new ClusterFigures("", null, List.of(), NO_META_LEADER, Map.of(), 0, 0, 0);
+            new ClusterFigures("", null, List.of(), NO_META_LEADER, 0, Map.of(), List.of(), 0, 0, 0);
+
+    /**
+     * A replica of a stream that catches up or is repaired.
+     *
+     * @param account the name of the stream's account
+     * @param stream its name
+     * @param raftGroup the name of its group in infos
+     * @param missingMessages how many messages it has to fetch at most
+     * @param lag how many committed entries of the group's log it has to apply
+     * @param reason what it lacks, and what it waits for
+     */
+    public record CatchUp(
+            String account, String stream, String raftGroup, long missingMessages, long lag, String reason) {}
 
     /**
      * One group.

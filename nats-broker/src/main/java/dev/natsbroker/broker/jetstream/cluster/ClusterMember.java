@@ -37,6 +37,8 @@ public final class ClusterMember implements MetaGroup.Listener {
     private final MetaContext meta;
     private final Seat metaSeat;
     private final MetaRescue metaRescue;
+    private final MetaLeaderWatch metaWatch;
+    private final CatalogFetch catalogFetch;
     private final PairRecovery pairs;
     private final StreamRescue streamRescue;
     private final StoreIdentity identity;
@@ -68,6 +70,8 @@ public final class ClusterMember implements MetaGroup.Listener {
                 cluster.engine().options().uniqueTag());
         this.metaRescue = new MetaRescue(cluster, identity, group, heartbeat);
         this.metaSeat = metaRescue.seat();
+        this.metaWatch = new MetaLeaderWatch(cluster, metaSeat);
+        this.catalogFetch = new CatalogFetch(cluster, identity, group, metaSeat);
         this.pairs = new PairRecovery(cluster, meta);
         this.upkeep = new Upkeep(meta, charter, cluster.pace());
         this.homes = new Homes(cluster);
@@ -79,7 +83,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         this.streamRescue = new StreamRescue(cluster, meta, groups);
         this.stepDowns = new StreamStepDowns(cluster, homes, leadership, inquiries, this::reviewStream);
         this.clients = new RequestClients(cluster);
-        this.survey = new ClusterSurvey(cluster, metaSeat, groups, homes, reconciler);
+        this.survey = new ClusterSurvey(cluster, metaRescue, groups, homes, reconciler);
     }
 
     void start() {
@@ -93,6 +97,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         inquiries.start();
         clients.start();
         streamRescue.start();
+        catalogFetch.start();
         cluster.answer(ReplicaStanding.CALL, this::standingIn);
         metaSeat.open();
         fenceLocalStreams();
@@ -239,6 +244,8 @@ public final class ClusterMember implements MetaGroup.Listener {
         upkeep.review();
         pairs.review();
         metaRescue.review();
+        metaWatch.review();
+        catalogFetch.review();
         groups.review();
         if (isLeaving || isRemoved) {
             leadership.resignAll();
@@ -278,9 +285,12 @@ public final class ClusterMember implements MetaGroup.Listener {
     }
 
     private void serversChanged() {
-        Set<String> removed = cluster.catalog().serverNames(true);
         updateVoters();
-        if (removed.contains(cluster.self()) && !isRemoved) {
+        // A server with an empty store learns of the removal of its predecessor.
+        ServerRecord own = cluster.catalog().servers().get(cluster.self());
+        boolean wasRemoved = isRemoved;
+        isRemoved = own != null && own.removed() && own.profile().store().equals(identity.store());
+        if (isRemoved && !wasRemoved) {
             cluster.log()
                     .warn(
                             "JetStream: this server was removed from the cluster. Stop it when its streams have moved to other servers");
@@ -291,7 +301,6 @@ public final class ClusterMember implements MetaGroup.Listener {
                             ClusterAdvisory.serverRemoved(
                                     cluster.hosting().setup().server(), new ClusterInfos(cluster).clusterName()));
         }
-        isRemoved = removed.contains(cluster.self());
     }
 
     @Override

@@ -11,6 +11,7 @@ import dev.natsbroker.broker.jetstream.peer.Charter;
 import dev.natsbroker.broker.jetstream.peer.Codec;
 import dev.natsbroker.broker.jetstream.peer.Founding;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
+import dev.natsbroker.broker.jetstream.peer.MetaEpoch;
 import dev.natsbroker.broker.jetstream.peer.RecoveryStatus;
 import dev.natsbroker.broker.jetstream.peer.Roster;
 import dev.natsbroker.broker.jetstream.peer.ServerProfile;
@@ -249,6 +250,12 @@ public final class ClusterNode {
                                     heartbeat.charter(), heartbeat.recovery().epoch())
                             + ", and this server that of " + OtherClusters.nameOf(identity.charter(), identity.epoch())
                             + ": start the one that does not belong here with an empty store_dir");
+        } else if (OtherClusters.isLeftBehind(heartbeat, identity)) {
+            others.heard(from, heartbeat);
+            warn(
+                    from,
+                    "server '" + from
+                            + "' is ignored because its version cannot join a meta group that was continued without a majority: upgrade it");
         } else {
             welcome(from, heartbeat);
         }
@@ -277,7 +284,7 @@ public final class ClusterNode {
             return;
         }
         try {
-            identity.join(charter, around.awaitsHub() && isOfHub(charter, around));
+            identity.join(charter, around.awaitsHub() && isOfHub(charter, around), latestEpoch());
             become(charter);
             beat(null);
         } catch (IOException e) {
@@ -285,6 +292,13 @@ public final class ClusterNode {
                     self,
                     "cannot note its cluster in " + hosting.directory() + "; check the disk and its free space: " + e);
         }
+    }
+
+    /** A new server has no part in the earlier ones. */
+    private MetaEpoch latestEpoch() {
+        return roster.online().values().stream()
+                .map(other -> other.recovery().epoch())
+                .reduce(MetaEpoch.FIRST, (latest, other) -> other.isAfter(latest) ? other : latest);
     }
 
     private String reasonToWait(Surroundings around) {

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Gathers what monitoring shows of the cluster. Used on the control lane. */
-record ClusterSurvey(ClusterContext cluster, Seat meta, Groups groups, Homes homes, Reconciler reconciler) {
+record ClusterSurvey(ClusterContext cluster, MetaRescue meta, Groups groups, Homes homes, Reconciler reconciler) {
 
     /** @param conflict see {@link ClusterNode#conflict} */
     ClusterFigures figures(@Nullable String conflict) {
@@ -30,13 +31,16 @@ record ClusterSurvey(ClusterContext cluster, Seat meta, Groups groups, Homes hom
                                 group.seat(),
                                 group.seat().group().servers(),
                                 group.streams().copies().size())));
-        ClusterFigures.Group ofMeta = show(meta, cluster.catalog().serverNames(false), 0);
+        ClusterFigures.Group ofMeta = show(meta.seat(), cluster.catalog().serverNames(false), 0);
+        Map<StreamKey, String> problems = streamProblems(shown);
         return new ClusterFigures(
                 new ClusterInfos(cluster).clusterName(),
                 ofMeta,
                 List.copyOf(shown.values()),
                 conflict != null ? conflict : metaProblem(ofMeta),
-                streamProblems(shown),
+                meta.loweredQuorum(),
+                problems,
+                catchingUp(shown, problems),
                 groups.elections(),
                 groups.times().count(),
                 groups.times().totalNanos());
@@ -87,6 +91,37 @@ record ClusterSurvey(ClusterContext cluster, Seat meta, Groups groups, Homes hom
             }
         }
         return problems;
+    }
+
+    private List<ClusterFigures.CatchUp> catchingUp(
+            Map<Long, ClusterFigures.Group> shown, Map<StreamKey, String> problems) {
+        Map<Long, Long> missing = new HashMap<>();
+        groups.progress().values().forEach(progress -> missing.putAll(progress.incomplete()));
+        List<ClusterFigures.CatchUp> found = new ArrayList<>();
+        problems.forEach((key, problem) -> {
+            StreamRecord stream = cluster.catalog().find(key);
+            ClusterFigures.Group group =
+                    stream == null ? null : shown.get(stream.site().group());
+            if (stream != null
+                    && group != null
+                    && (missing.containsKey(stream.site().copy()) || isBehind(group))) {
+                found.add(new ClusterFigures.CatchUp(
+                        key.account(),
+                        key.name(),
+                        group.name(),
+                        missing.getOrDefault(stream.site().copy(), 0L),
+                        group.status().lag(),
+                        problem));
+            }
+        });
+        found.sort(Comparator.comparing(ClusterFigures.CatchUp::account).thenComparing(ClusterFigures.CatchUp::stream));
+        return found;
+    }
+
+    /** A replica that only lacks a leader has nothing to catch up with. */
+    private boolean isBehind(ClusterFigures.Group group) {
+        return !group.status().isLoaded()
+                || !group.leader().isEmpty() && !group.status().isCurrent(cluster.self());
     }
 
     private @Nullable String problemOf(ClusterFigures.Group group) {

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
-import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.events.OutOfSpace;
 import dev.natsbroker.broker.jetstream.engine.ServerNames;
 import dev.natsbroker.broker.jetstream.engine.StreamCopy;
@@ -14,9 +13,11 @@ import dev.natsbroker.broker.jetstream.meta.GroupRecord;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.peer.Continuation;
 import dev.natsbroker.broker.jetstream.peer.ReplicaProgress;
+import dev.natsbroker.broker.jetstream.replica.EndedReplica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
-import dev.natsbroker.broker.jetstream.replica.ReplicaTransfer;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -84,6 +85,7 @@ final class Groups {
         @Override
         public boolean isObsolete(long number) {
             return number <= cluster.catalog().revision()
+                    && !cluster.catalog().hasLost(number)
                     && cluster.catalog().streams().stream()
                             .flatMap(stream -> stream.sites().stream())
                             .noneMatch(site -> site.copy() == number);
@@ -199,16 +201,10 @@ final class Groups {
         Joined left = joined.remove(group);
         if (left != null) {
             left.watch.close();
-            ReplicaContext replicas = cluster.replicas();
             CompletableFuture<Void> removed = left.seat
                     .close()
-                    .thenCompose(closed -> replicas.write(cluster.control(), () -> {
-                        if (cluster.catalog().hasGivenUp(group)) {
-                            ReplicaTransfer.setAside(replicas, directoryOf(group));
-                        } else {
-                            Folders.remove(replicas.disk(), directoryOf(group));
-                        }
-                    }))
+                    .thenCompose(
+                            closed -> cluster.replicas().write(cluster.control(), () -> clearAway(group, left.seat)))
                     .exceptionally(failure -> {
                         cluster.log()
                                 .warn("JetStream: cannot remove " + directoryOf(group)
@@ -216,6 +212,18 @@ final class Groups {
                         return null;
                     });
             leaving = CompletableFuture.allOf(leaving, removed);
+        }
+    }
+
+    /** Called in the background, when the replica is closed. */
+    private void clearAway(long group, Seat seat) throws IOException {
+        EndedReplica ended = new EndedReplica(cluster.replicas(), directoryOf(group));
+        List<Long> stores = ended.stores();
+        boolean isEmpty = stores.isEmpty() && seat.hadEmptyLog();
+        if (cluster.catalog().hasGivenUp(group) && !isEmpty || stores.stream().anyMatch(cluster.catalog()::hasLost)) {
+            ended.setAside();
+        } else {
+            ended.remove();
         }
     }
 

@@ -119,7 +119,8 @@ public final class MetaRescue {
         if (own.isEmpty()) {
             return "raft: log is empty";
         }
-        if (!own.isVoter()) {
+        // One that has lost its vote with its log, or was about to be admitted, may be all that is left.
+        if (!own.isVoter() && cluster.catalog().serverNames(true).contains(cluster.self())) {
             return "raft: not a voting member";
         }
         return cluster.roster().online().keySet().stream()
@@ -127,6 +128,11 @@ public final class MetaRescue {
                 .findFirst()
                 .map(server -> "server '" + server + "' runs an older version: upgrade or stop it")
                 .orElse(null);
+    }
+
+    /** The quorum that an operator has allowed; 0 if there is none, or the group has continued. */
+    int loweredQuorum() {
+        return isLowered() ? loweredQuorum : 0;
     }
 
     private boolean isLowered() {
@@ -153,7 +159,7 @@ public final class MetaRescue {
     private void consider(MetaEpoch epoch, List<ReplicaStanding> standings) {
         ReplicaStanding best = standings.stream().max(ReplicaStanding.BY_WORTH).orElse(null);
         boolean isStuck = best != null
-                && best.isVoter()
+                && (best.isVoter() || !best.isEmpty())
                 && !best.hasMajorityAmong(standings)
                 && standings.stream()
                         .allMatch(each -> !each.isLed() && each.group().equals(best.group()));
@@ -167,9 +173,10 @@ public final class MetaRescue {
         List<ReplicaStanding> others =
                 standings.stream().filter(each -> !each.equals(best)).toList();
         // A third server that votes may know of members that this one has missed.
-        boolean isLossless = best.hasAllCommitted() && others.stream().noneMatch(ReplicaStanding::isVoter);
+        boolean isLossless =
+                best.hasAllCommitted() && best.covers(others) && others.stream().noneMatch(ReplicaStanding::isVoter);
         List<ReplicaStanding> members = others.stream()
-                .filter(each -> best.voters().contains(each.server()))
+                .filter(each -> !best.isVoter() || best.voters().contains(each.server()))
                 .toList();
         if (isLowered() && members.size() + 1 >= loweredQuorum
                 || isLossless && members.stream().anyMatch(ReplicaStanding::hasLostLog)) {

@@ -35,6 +35,11 @@ final class OtherClusters {
                 && (!own.equals(other) || heartbeat.recovery().epoch().divergesFrom(identity.epoch()));
     }
 
+    /** Whether the sender runs version 0.2.0, and so stays in the first epoch of the meta group, which this store has left. */
+    static boolean isLeftBehind(Heartbeat heartbeat, StoreIdentity identity) {
+        return heartbeat.replicas() == null && !identity.epoch().equals(MetaEpoch.FIRST);
+    }
+
     /** The name of a cluster for an operator. */
     static String nameOf(@Nullable Charter charter, MetaEpoch epoch) {
         Continuation how = epoch.continuation();

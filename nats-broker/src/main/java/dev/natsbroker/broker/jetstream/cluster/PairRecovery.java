@@ -45,7 +45,11 @@ final class PairRecovery {
 
     private CompletableFuture<Void> consider(GroupRecord group, List<ReplicaStanding> standings) {
         ReplicaStanding best = standings.stream().max(ReplicaStanding.BY_WORTH).orElse(null);
-        if (best == null || !best.hasAllCommitted() || best.isLed() || best.hasMajorityAmong(standings)) {
+        if (best == null
+                || !best.hasAllCommitted()
+                || !best.covers(standings)
+                || best.isLed()
+                || best.hasMajorityAmong(standings)) {
             return CompletableFuture.completedFuture(null);
         }
         boolean isOtherAway = standings.size() == 1;
@@ -54,7 +58,7 @@ final class PairRecovery {
         }
         Continuation how = new Continuation(group.id(), group.founders(), best.server(), best.store(), true);
         return new RescueDecisions(meta)
-                .continueGroup(how, group.servers())
+                .continueGroup(how, group.servers(), List.of())
                 .thenAccept(id -> cluster.log()
                         .info("JetStream: group " + best.group() + " continues as "
                                 + cluster.charter().id() + '-' + id

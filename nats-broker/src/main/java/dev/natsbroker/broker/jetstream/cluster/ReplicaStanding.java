@@ -41,11 +41,11 @@ record ReplicaStanding(
     /** Asks for that of the group with an id. */
     static final Call<Long, ReplicaStanding> CALL = new Call<>("standing", Long.class, ReplicaStanding.class);
 
-    /** The best one is the greatest. All servers agree on it. */
+    /** The best one is the greatest: a voter with the latest log, as in an election. All servers agree on it. */
     static final Comparator<ReplicaStanding> BY_WORTH = Comparator.comparing(ReplicaStanding::isVoter)
-            .thenComparing(ReplicaStanding::isComplete)
             .thenComparingLong(standing -> standing.last.term())
-            .thenComparingLong(standing -> Math.max(standing.last.index(), standing.applied))
+            .thenComparingLong(ReplicaStanding::reach)
+            .thenComparing(ReplicaStanding::isComplete)
             .thenComparing(ReplicaStanding::server, Comparator.reverseOrder());
 
     static ReplicaStanding of(String server, String store, Seat seat) {
@@ -81,18 +81,37 @@ record ReplicaStanding(
         return voters.contains(server);
     }
 
-    /** Whether its disk or its log was lost. One whose log only fails for the moment still knows what is committed. */
+    /**
+     * Whether it waits to be admitted, because its disk or its log was lost. It may have entries: a leader begins to admit it before it notices that
+     * it has no majority. A log that only fails for the moment shows nothing but what is committed, and will vote again.
+     */
     boolean hasLostLog() {
-        return !isVoter() && committed < 0 && last.index() < 0;
+        boolean isFailing = voters.isEmpty() && last.index() < 0 && committed >= 0;
+        return !isVoter() && !isFailing;
     }
 
     boolean isEmpty() {
         return last.index() < 0 && applied < 0;
     }
 
-    /** With up to two voters, no entry is committed without this one. */
+    /** The last index of which it has the entry or the effects. */
+    long reach() {
+        return Math.max(last.index(), applied);
+    }
+
+    /** Whether another replica may hold what this one lacks, although this one has the better log. */
+    boolean isRivalledBy(ReplicaStanding other) {
+        return !other.server.equals(server) && !other.isEmpty() && (!isComplete || other.applied > reach());
+    }
+
+    /** With up to two voters, no entry is committed without this one. What its streams lack, they fetch from the other as usual. */
     boolean hasAllCommitted() {
-        return isVoter() && voters.size() <= 2 && isComplete;
+        return isVoter() && voters.size() <= 2 && isLoaded;
+    }
+
+    /** Whether none of these has applied more than this one's log holds. If one has, this one is from an old copy of its disk. */
+    boolean covers(List<ReplicaStanding> all) {
+        return all.stream().allMatch(other -> other.applied <= reach());
     }
 
     /** Whether enough of these vote for an election. */

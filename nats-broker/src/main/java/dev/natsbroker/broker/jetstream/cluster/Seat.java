@@ -27,15 +27,18 @@ final class Seat {
 
     private final ClusterContext cluster;
     private final StoreIdentity identity;
+    private final boolean isNew;
     private volatile GroupRecord group;
     private volatile Replica replica;
     private CompletableFuture<Void> opening = CompletableFuture.completedFuture(null);
     private volatile boolean isOpen;
+    private volatile boolean hadEmptyLog;
     private boolean isClosed;
 
     Seat(ClusterContext cluster, StoreIdentity identity, GroupRecord group, Replica replica) {
         this.cluster = cluster;
         this.identity = identity;
+        this.isNew = !identity.hasTakenPart(group);
         this.group = group;
         this.replica = replica;
     }
@@ -156,6 +159,14 @@ final class Seat {
 
     CompletableFuture<Void> close() {
         isClosed = true;
-        return cluster.onControl(opening.thenCompose(done -> replica.close()));
+        return cluster.onControl(opening.thenCompose(done -> {
+            hadEmptyLog = isNew && status().log().stored().last().index() < 0;
+            return replica.close();
+        }));
+    }
+
+    /** Whether the log is known to have had no entry when it was closed. One from an earlier run may just be unreadable. Thread-safe. */
+    boolean hadEmptyLog() {
+        return hadEmptyLog;
     }
 }

@@ -30,7 +30,7 @@ final class StoreIdentity {
      * @param charter the cluster, once there is one
      * @param groups the groups in which it has taken part: if the log of one is missing, it was lost
      * @param isExtension whether it has joined the cluster of its hub, as a leaf node
-     * @param epoch that of its meta group; null for the first
+     * @param epoch that of its meta group; null stands for the first
      */
     private record Contents(
             String server,
@@ -80,8 +80,8 @@ final class StoreIdentity {
         return contents.isExtension;
     }
 
-    void join(Charter charter, boolean asExtension) throws IOException {
-        change(old -> new Contents(old.server, old.store, charter, old.groups, asExtension, old.epoch));
+    void join(Charter charter, boolean asExtension, MetaEpoch epoch) throws IOException {
+        change(old -> new Contents(old.server, old.store, charter, old.groups, asExtension, epoch));
     }
 
     MetaEpoch epoch() {

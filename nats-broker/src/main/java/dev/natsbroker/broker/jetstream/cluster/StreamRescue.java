@@ -1,32 +1,22 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
-import dev.natsbroker.broker.jetstream.engine.StreamCopy;
-import dev.natsbroker.broker.jetstream.engine.StreamInfos;
 import dev.natsbroker.broker.jetstream.meta.GroupRecord;
 import dev.natsbroker.broker.jetstream.meta.MetaContext;
 import dev.natsbroker.broker.jetstream.meta.RescueDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
-import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.peer.Attempts;
-import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Continuation;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** Continues the group of a stream from its best replica, when an operator says that the majority is gone for good. Used on the control lane. */
 public final class StreamRescue {
 
-    private record Contents(List<RescueReport.Kept> streams) {}
-
-    private static final Call<Long, Contents> CONTENTS = new Call<>("contents", Long.class, Contents.class);
     private static final Duration PATIENCE = Duration.ofSeconds(4);
 
     private final ClusterContext cluster;
@@ -40,44 +30,50 @@ public final class StreamRescue {
     }
 
     void start() {
-        cluster.answer(CONTENTS, this::contentsHere);
+        cluster.answer(RescueInventory.CALL, id -> {
+            Groups.Joined group = groups.joined().get(id);
+            return group == null ? Attempts.unavailable() : RescueInventory.of(cluster, group);
+        });
     }
 
     /**
      * Asked of the meta leader.
      *
+     * @param server whose replica is to continue; empty for the best one
      * @param isDryRun whether only to tell what would happen
      * @return fails with 10224 if the stream needs no rescue, or none is possible
      */
-    public CompletableFuture<RescueReport> rescue(StreamKey key, boolean isDryRun) {
+    public CompletableFuture<RescueReport> rescue(StreamKey key, String server, boolean isDryRun) {
         GroupRecord group = cluster.catalog()
                 .groups()
                 .get(cluster.catalog().require(key).site().group());
         if (group == null) {
             throw refusal("the stream has one replica: start its server, or restore it from a backup");
         }
+        new RescueDecisions(meta).requireSupport(Set.of(), false);
         return ReplicaStanding.gather(cluster, group.id(), group.servers())
                 .exceptionally(failure -> {
-                    throw refusal(
-                            "not all of " + new TreeSet<>(group.servers())
-                                    + " that are online tell what they hold: try again when they have started, and upgrade older versions");
+                    throw refusal("not all of " + new TreeSet<>(group.servers())
+                            + " that are online tell what they hold: try again when they have started");
                 })
                 .thenCompose(standings -> {
-                    ReplicaStanding best = survivorOf(group, standings);
-                    return cluster.ask(best.server(), CONTENTS, group.id())
+                    ReplicaStanding survivor = survivorOf(group, standings, server);
+                    boolean hasAll = survivor.hasAllCommitted() && survivor.isComplete() && survivor.covers(standings);
+                    return cluster.ask(survivor.server(), RescueInventory.CALL, group.id())
                             .thenCompose(before -> isDryRun
                                     ? CompletableFuture.completedFuture(before)
-                                    : carryOut(group, best, before))
-                            .thenApply(contents -> report(group, best, contents));
+                                    : carryOut(group, survivor, hasAll, before))
+                            .thenApply(inventory -> report(group, survivor, hasAll, inventory));
                 });
     }
 
-    private static ReplicaStanding survivorOf(GroupRecord group, List<ReplicaStanding> standings) {
+    private static ReplicaStanding survivorOf(GroupRecord group, List<ReplicaStanding> standings, String wanted) {
         if (standings.stream().anyMatch(each -> each.isLed() && !each.isOnHold())) {
             throw refusal("the stream has a leader");
         }
-        ReplicaStanding best = standings.stream()
-                .filter(each -> !each.isEmpty())
+        List<ReplicaStanding> candidates =
+                standings.stream().filter(each -> !each.isEmpty()).toList();
+        ReplicaStanding best = candidates.stream()
                 .max(ReplicaStanding.BY_WORTH)
                 .orElseThrow(
                         () -> refusal(
@@ -86,11 +82,21 @@ public final class StreamRescue {
         if (best.isOnHold() ? standings.size() > group.servers().size() / 2 : best.hasMajorityAmong(standings)) {
             throw refusal("a majority of the stream's servers is online, and it continues by itself");
         }
-        if (!best.isLoaded()) {
+        List<String> names = candidates.stream().map(ReplicaStanding::server).toList();
+        if (wanted.isEmpty() && candidates.stream().anyMatch(best::isRivalledBy)) {
             throw refusal("server '" + best.server()
-                    + "' has the best replica, but has not loaded it: see its log, and try again");
+                    + "' has the latest log, but another one may have messages that it lacks: compare " + names
+                    + " by dry runs, and name one as 'server'");
         }
-        return best;
+        ReplicaStanding survivor = candidates.stream()
+                .filter(each -> each.server().equals(wanted.isEmpty() ? best.server() : wanted))
+                .findFirst()
+                .orElseThrow(() ->
+                        refusal("server '" + wanted + "' is not online with data of the stream: name one of " + names));
+        if (!survivor.isLoaded()) {
+            throw refusal("server '" + survivor.server() + "' has not loaded its replica: see its log, and try again");
+        }
+        return survivor;
     }
 
     private static JetStreamException refusal(String reason) {
@@ -98,69 +104,52 @@ public final class StreamRescue {
     }
 
     /** The end of the survivor's log counts only when it leads. If that takes long, the answer tells what it had before. */
-    private CompletableFuture<Contents> carryOut(GroupRecord group, ReplicaStanding best, Contents before) {
+    private CompletableFuture<RescueInventory> carryOut(
+            GroupRecord group, ReplicaStanding survivor, boolean hasAll, RescueInventory before) {
         Set<String> servers = new TreeSet<>(group.servers());
         servers.retainAll(cluster.catalog().serverNames(false));
         servers.removeIf(server -> !cluster.roster().isOnline(server));
-        servers.add(best.server());
+        servers.add(survivor.server());
+        Continuation how = new Continuation(group.id(), group.founders(), survivor.server(), survivor.store(), false);
         return new RescueDecisions(meta)
                 .continueGroup(
-                        new Continuation(group.id(), group.founders(), best.server(), best.store(), false), servers)
+                        how,
+                        servers,
+                        before.leftOver().stream()
+                                .map(RescueInventory.LeftOver::copy)
+                                .toList())
                 .thenCompose(id -> {
                     cluster.log()
-                            .warn("JetStream: group " + best.group() + " is rescued, and continues as "
+                            .warn("JetStream: group " + survivor.group() + " is rescued, and continues as "
                                     + cluster.charter().id() + '-' + id + ". "
-                                    + report(group, best, before).warning());
+                                    + report(group, survivor, hasAll, before).warning());
                     return cluster.attempts()
-                            .repeat(PATIENCE, () -> cluster.ask(cluster.roster().leaderOf(id), CONTENTS, id))
+                            .repeat(
+                                    PATIENCE,
+                                    () -> cluster.ask(cluster.roster().leaderOf(id), RescueInventory.CALL, id))
+                            .thenApply(after -> after.lacking(before))
                             .exceptionally(failure -> before);
                 });
     }
 
-    private static RescueReport report(GroupRecord group, ReplicaStanding best, Contents contents) {
+    private static RescueReport report(
+            GroupRecord group, ReplicaStanding survivor, boolean hasAll, RescueInventory inventory) {
         List<String> givenUp = group.servers().stream()
-                .filter(server -> !server.equals(best.server()))
+                .filter(server -> !server.equals(survivor.server()))
                 .sorted()
                 .toList();
-        String warning = best.hasAllCommitted()
-                ? "Server '" + best.server() + "' has all that was acknowledged."
+
+        String warning = hasAll
+                ? "Server '" + survivor.server() + "' has all that was acknowledged."
                 : "What only " + givenUp
                         + " had is lost: messages after last_seq, whose sequences will be given again, the missing ones,"
                         + " and the latest acknowledgements, consumers, deletions and purges.";
-        return new RescueReport(best.server(), givenUp, !best.hasAllCommitted(), warning, contents.streams);
-    }
-
-    private CompletableFuture<Contents> contentsHere(long id) {
-        Groups.Joined group = groups.joined().get(id);
-        if (group == null) {
-            return Attempts.unavailable();
+        if (!inventory.leftOver().isEmpty()) {
+            warning += " The server has missed that "
+                    + inventory.leftOver().stream()
+                            .map(RescueInventory.LeftOver::key)
+                            .toList() + " have left the group: its copies of them are kept on disk, but not served.";
         }
-        Map<Long, Long> missing = group.streams().progress().incomplete();
-        List<CompletableFuture<RescueReport.Kept>> kept = cluster.catalog().streams().stream()
-                .filter(stream -> stream.site().group() == id)
-                .sorted(Comparator.comparing(StreamRecord::account)
-                        .thenComparing(stream -> stream.config().name()))
-                .map(stream -> keptOf(
-                        stream.key(),
-                        group.streams().copy(stream.site().copy()),
-                        missing.getOrDefault(stream.site().copy(), 0L)))
-                .toList();
-        return CompletableFuture.allOf(kept.toArray(CompletableFuture[]::new))
-                .thenApply(all ->
-                        new Contents(kept.stream().map(CompletableFuture::join).toList()));
-    }
-
-    private static CompletableFuture<RescueReport.Kept> keptOf(StreamKey key, @Nullable StreamCopy copy, long missing) {
-        if (copy == null) { // the survivor has missed its creation
-            return CompletableFuture.completedFuture(
-                    new RescueReport.Kept(key.account(), key.name(), 0, 0, StreamInfos.timeOf(0), 0));
-        }
-        return copy.ask(() -> new RescueReport.Kept(
-                key.account(),
-                key.name(),
-                copy.store().messages(),
-                copy.store().lastSequence(),
-                StreamInfos.timeOf(copy.store().lastTimeNanos()),
-                missing));
+        return new RescueReport(survivor.server(), givenUp, !hasAll, warning, inventory.streams());
     }
 }

@@ -101,7 +101,7 @@ final class StreamSteps {
         }
         if (entry == null
                 && (held.home().isOnHold()
-                        || catalog.revision() < cluster.roster().rescuedAt())) {
+                        || catalog.revision() < cluster.roster().rescuedAt(cluster.charter()))) {
             return null; // in the second case, this copy may be one that the cluster has given up
         }
         if (entry == null) {

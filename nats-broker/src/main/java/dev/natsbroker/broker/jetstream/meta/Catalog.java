@@ -60,9 +60,9 @@ public final class Catalog {
         return rescues.stream().mapToLong(Rescue::revision).max().orElse(0);
     }
 
-    /** Whether a rescue of the meta group has lost the revision that has made the copy or the group with this number. */
+    /** Whether a rescue has left the copy or the group with this number without an entry, so that its files may be the only ones. */
     public boolean hasLost(long number) {
-        return rescues.stream().anyMatch(rescue -> rescue.before() < number && number < rescue.revision());
+        return rescues.stream().anyMatch(rescue -> rescue.hasLost(number));
     }
 
     /** Whether a group has ended by a rescue, so that its replicas may hold what no other has. */

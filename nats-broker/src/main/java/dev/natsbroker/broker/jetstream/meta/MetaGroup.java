@@ -97,7 +97,7 @@ public final class MetaGroup implements ReplicaState {
         CatalogChange all = catalog.snapshot();
         long revision = all.revision() + SKIPPED_REVISIONS;
         List<Rescue> rescues = new ArrayList<>(all.rescues());
-        rescues.add(new Rescue(ID, lossyEpoch, all.revision(), revision));
+        rescues.add(new Rescue(ID, lossyEpoch, all.revision(), revision, List.of()));
         return new CatalogChange(revision, all.servers(), all.groups(), all.streams(), List.of(), List.of(), rescues);
     }
 
@@ -108,6 +108,18 @@ public final class MetaGroup implements ReplicaState {
             take(asOthersReadIt);
             return change.revision();
         });
+    }
+
+    /** All that the catalog has, for {@link #learn} on another server. */
+    public CatalogChange snapshot() {
+        return catalog.snapshot();
+    }
+
+    /** Takes a later catalog that has not come by the log. A leader has the latest one. */
+    public void learn(CatalogChange snapshot) {
+        if (!isLeader()) {
+            take(catalog.stepTo(snapshot));
+        }
     }
 
     private static CatalogChange read(ByteBuffer bytes) {

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.meta;
 
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.Continuation;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -18,19 +19,21 @@ public record RescueDecisions(MetaContext meta) {
      * Decides that.
      *
      * @param servers those of the new group, whose streams run when a majority of them votes
-     * @return the id of the new group; fails with 10008 if the group has ended meanwhile
+     * @param kept see {@link Rescue#kept}
+     * @return the id of the new group; fails with 10008 if the group has ended meanwhile, or as {@link #requireSupport} does
      */
-    public CompletableFuture<Long> continueGroup(Continuation how, Set<String> servers) {
+    public CompletableFuture<Long> continueGroup(Continuation how, Set<String> servers, List<Long> kept) {
         return meta.group().decide(change -> {
             if (!meta.catalog().groups().containsKey(how.earlier())) {
                 throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
             }
+            requireSupport(servers, how.isLossless());
             GroupRecord next =
                     new GroupRecord(change.revision(), Continuation.withoutStores(servers), how.survivor(), how);
             change.groups().add(next);
             change.removedGroups().add(how.earlier());
             if (!how.isLossless()) {
-                change.rescues().add(new Rescue(how.earlier(), 0, change.revision() - 1, change.revision()));
+                change.rescues().add(new Rescue(how.earlier(), 0, change.revision() - 1, change.revision(), kept));
             }
             meta.catalog().streams().stream()
                     .filter(stream -> stream.sites().stream().anyMatch(site -> site.group() == how.earlier()))
@@ -38,13 +41,31 @@ public record RescueDecisions(MetaContext meta) {
         });
     }
 
-    /** After a loss a move begins again: its target may have messages whose sequences the stream will give to others. */
+    /**
+     * Fails with 10224 if a server of version 0.2.0 is in the way: as a member it would delete its replica instead of handing it to the new group,
+     * and as any other server it would pass on a catalog that does not say what has to be kept.
+     */
+    public void requireSupport(Set<String> servers, boolean isLossless) {
+        for (ServerRecord server : meta.catalog().servers().values()) {
+            boolean takesPart = servers.contains(server.name())
+                    || !isLossless && meta.roster().isOnline(server.name());
+            if (takesPart && !server.profile().importsStores()) {
+                throw JetStreamError.CLUSTER_RESCUE.toException(
+                        "server '" + server.name() + "' runs an older version: upgrade or stop it");
+            }
+        }
+    }
+
+    /**
+     * A loss cancels a move: its target may have messages whose sequences the stream will give to others. A move in place is always cancelled,
+     * because it needs the servers that are missing.
+     */
     private static StreamRecord continued(StreamRecord stream, Continuation how, GroupRecord next) {
         UnaryOperator<Site> renamed = site -> site.group() == how.earlier()
                 ? new Site(
                         site.copy(), next.id(), next.servers().stream().sorted().toList())
                 : site;
-        Move move = how.isLossless() ? stream.move() : null;
+        Move move = how.isLossless() && !stream.movesInPlace() ? stream.move() : null;
         return new StreamRecord(
                 stream.account(),
                 stream.created(),

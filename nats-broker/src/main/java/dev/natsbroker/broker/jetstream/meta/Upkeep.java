@@ -94,7 +94,7 @@ public final class Upkeep {
         int count = lastMove.isDone() ? Math.min(MOVES_AT_ONCE, misplaced.size()) : 0;
         for (int i = 0; i < count; i++) {
             StreamRecord stream = misplaced.get(Math.floorMod(turn++, misplaced.size()));
-            lastMove = lacksReplicas(stream)
+            lastMove = lacksReplicas(stream) && !stream.site().isReplicated()
                     ? moves.placeAdopted(stream.key(), meta.clusterOf(stream))
                     : moves.withinCluster(stream.key(), Set.of());
         }
@@ -107,7 +107,7 @@ public final class Upkeep {
                 || !Collections.disjoint(servers, stream.evacuated());
     }
 
-    /** A stream is adopted on one server, whatever its configuration says. */
+    /** A stream is adopted on one server, and rescued on those that are left, whatever its configuration says. */
     private static boolean lacksReplicas(StreamRecord stream) {
         return plannedServers(stream).size() != stream.config().numReplicas();
     }

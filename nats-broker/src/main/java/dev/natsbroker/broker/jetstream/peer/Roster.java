@@ -19,7 +19,7 @@ public final class Roster {
     private final Pace pace;
     private final Map<String, Heard> servers = new ConcurrentHashMap<>();
 
-    private volatile long rescuedAt;
+    private final Map<Charter, Long> rescuedAt = new ConcurrentHashMap<>();
 
     /** One that has heard nobody. */
     public Roster(Pace pace) {
@@ -31,12 +31,14 @@ public final class Roster {
         Heard before = servers.get(server);
         List<Usage> usage = Objects.requireNonNullElse(heartbeat.usage(), before == null ? List.of() : before.usage);
         servers.put(server, new Heard(heartbeat, usage, pace.nanoTime()));
-        rescuedAt = Math.max(rescuedAt, heartbeat.recovery().rescuedAt());
+        if (heartbeat.charter() != null) {
+            rescuedAt.merge(heartbeat.charter(), heartbeat.recovery().rescuedAt(), Math::max);
+        }
     }
 
-    /** The latest revision of the catalog at which, as any server has said, replicas were given up. */
-    public long rescuedAt() {
-        return rescuedAt;
+    /** The latest revision of a cluster's catalog at which, as any server has said, replicas were given up. */
+    public long rescuedAt(Charter cluster) {
+        return rescuedAt.getOrDefault(cluster, 0L);
     }
 
     /** The latest heartbeats of the servers that are online, by their names. */

@@ -19,8 +19,6 @@ import java.util.Objects;
  */
 public record ReplicaTransfer(ReplicaContext context, Place earlier, Place next) {
 
-    private static final String ASIDE = ".set-aside";
-
     /**
      * A replica's place on this server.
      *
@@ -30,22 +28,6 @@ public record ReplicaTransfer(ReplicaContext context, Place earlier, Place next)
      */
     public record Place(String group, Path directory, Map<String, String> founders) {}
 
-    /** Keeps the folder of a replica that may hold what the cluster has given up. A later one at that place is an empty replica, and goes. */
-    public static void setAside(ReplicaContext context, Path directory) throws IOException {
-        Disk disk = context.disk();
-        Path aside = beside(directory, ASIDE);
-        if (disk.exists(aside)) {
-            Folders.remove(disk, directory);
-        } else if (disk.exists(directory)) {
-            rename(disk, directory, aside);
-            context.log()
-                    .warn(
-                            "JetStream: the cluster has continued without a replica of this server, which is not used any more. It may hold"
-                                    + " messages that are lost otherwise, and is kept in " + aside
-                                    + ": delete that when you do not need it");
-        }
-    }
-
     /**
      * Does what is left to do.
      *
@@ -54,13 +36,14 @@ public record ReplicaTransfer(ReplicaContext context, Place earlier, Place next)
     public void run(Consensus.Role role, boolean wasOpened) throws IOException {
         Disk disk = context.disk();
         // From this rename on, the earlier group cannot get this replica's vote again.
-        Path taken = beside(next.directory, ".earlier");
-        if (!wasOpened && !disk.exists(next.directory) && !disk.exists(taken) && disk.exists(earlier.directory)) {
+        Path taken = next.directory.resolveSibling(next.directory.getFileName() + ".earlier");
+        ReplicaFiles to = new ReplicaFiles(disk, next.directory);
+        if (!wasOpened && !disk.exists(to.data()) && !disk.exists(taken) && disk.exists(earlier.directory)) {
             rename(disk, earlier.directory, taken);
         }
         ReplicaFiles from = new ReplicaFiles(disk, taken);
-        if (disk.exists(from.data()) && !move(from, new ReplicaFiles(disk, next.directory), role)) {
-            setAside(context, taken);
+        if (disk.exists(from.data()) && !move(from, to, role)) {
+            new EndedReplica(context, taken).setAside();
         }
         Folders.remove(disk, taken);
         Folders.remove(disk, earlier.directory);
@@ -78,16 +61,26 @@ public record ReplicaTransfer(ReplicaContext context, Place earlier, Place next)
             Folders.remove(disk, to.log());
             disk.syncDirectory(to.root());
         }
+        moveImports(from, to);
         rename(disk, from.data(), to.data());
         return isCopied;
     }
 
-    private static Consensus.Membership membership(Place place, ReplicaFiles files, LogMark checkpoint) {
-        return new Consensus.Membership(place.group, files.log(), place.founders, false, "", checkpoint);
+    /** The log may import them after the checkpoint, and no other replica may be left to repair from. */
+    private void moveImports(ReplicaFiles from, ReplicaFiles to) throws IOException {
+        Disk disk = context.disk();
+        Path waiting = ImportedFolders.of(disk, to.root()).waiting();
+        for (Path folder : disk.list(ImportedFolders.of(disk, from.root()).waiting())) {
+            Path target = waiting.resolve(folder.getFileName());
+            if (!disk.exists(target)) {
+                Folders.make(disk, waiting);
+                rename(disk, folder, target);
+            }
+        }
     }
 
-    private static Path beside(Path directory, String ending) {
-        return directory.resolveSibling(directory.getFileName() + ending);
+    private static Consensus.Membership membership(Place place, ReplicaFiles files, LogMark checkpoint) {
+        return new Consensus.Membership(place.group, files.log(), place.founders, false, "", checkpoint);
     }
 
     private static void rename(Disk disk, Path from, Path to) throws IOException {

@@ -2,18 +2,23 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
+import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.cluster.RescueReport;
 import dev.natsbroker.broker.jetstream.meta.Site;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -21,8 +26,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Groups that go on from one replica. Several seeds vary who leads, and what each disk has when its server ends. */
 class LostMajorityTest {
 
-    private static final StreamKey KEY = new StreamKey("A", "s");
+    private static final Duration UNTIL_CHECKPOINT = Duration.ofSeconds(70);
 
+    private List<Integer> checkpointBytes = List.of(500, 4_000, 100_000);
     private ClusterSimulation cluster;
     private World world;
     private SimulatedClient client;
@@ -32,8 +38,10 @@ class LostMajorityTest {
     }
 
     private void found(long seed, int servers) {
-        cluster = new ClusterSimulation(seed, List.of(servers)).found();
+        cluster = new ClusterSimulation(seed, List.of(servers));
         world = cluster.world;
+        world.checkpointBytes = checkpointBytes;
+        cluster.found();
         client = cluster.client;
     }
 
@@ -48,6 +56,54 @@ class LostMajorityTest {
         return siteOf(name).servers();
     }
 
+    /** Makes streams until one shares the group of {@code stream}. */
+    private String neighbourOf(String stream, int replicas) {
+        return IntStream.range(0, 40)
+                .mapToObj(i -> "other" + i)
+                .filter(name -> !fill(name, replicas).isEmpty()
+                        && siteOf(name).group() == siteOf(stream).group())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Steps a stream that has a neighbour down until it lies in another group. */
+    private void moveToSibling(String stream) {
+        long group = siteOf(stream).group();
+        for (int i = 0; siteOf(stream).group() == group; i++) {
+            assertThat(i).as("step-downs").isLessThan(20);
+            client.order("STREAM.LEADER.STEPDOWN." + stream, "");
+            world.runFor(Duration.ofSeconds(3));
+        }
+    }
+
+    private List<Path> filesOf(String server, String pattern) {
+        return world.servers
+                .get(server)
+                .disk
+                .files(file -> file.toString().replace('\\', '/').matches(pattern));
+    }
+
+    private List<String> linesOf(String server, String text) {
+        return world.story.stream()
+                .filter(line -> line.contains(" " + server + " ") && line.contains(text))
+                .toList();
+    }
+
+    private void remove(String server) {
+        metaLeader()
+                .ask(node -> node.member()
+                        .upkeep()
+                        .remove(node.member().meta().catalog().servers().get(server)));
+    }
+
+    /** Has a server hear the heartbeats of a server of version 0.2.0 from now on. */
+    private void hearOldVersion(String listener) {
+        byte[] heartbeat = """
+                {"profile":{"store":"1","cluster":"C","tags":[]},"backs":"","leads":{},"presence":"STAYING"}""".getBytes(StandardCharsets.UTF_8);
+        new SimulatedServer(world, "older", new SimulatedDisk(1)).send(listener, "heartbeat", heartbeat);
+        world.after(Duration.ofMillis(500), Runnable::run, () -> hearOldVersion(listener));
+    }
+
     private Site siteOf(String name) {
         return metaLeader()
                 .ask(node -> CompletableFuture.completedFuture(node.member()
@@ -60,7 +116,8 @@ class LostMajorityTest {
     private void publish(String stream, int sequence) {
         List<SimulatedClient.Heard> acks = client.gather(
                 "message " + sequence + " of " + stream,
-                answers -> client.ask(stream, List.of("Nats-Msg-Id: " + sequence), "m" + sequence, answers),
+                answers ->
+                        client.ask(stream, List.of("Nats-Msg-Id: " + sequence), "message-" + sequence + ';', answers),
                 ack -> !ack.json().has("error"));
         assertThat(acks.get(acks.size() - 1).json().path("seq").asInt()).isEqualTo(sequence);
     }
@@ -109,9 +166,13 @@ class LostMajorityTest {
     }
 
     private RescueReport rescueStream(boolean isDryRun) {
+        return rescue("s", "", isDryRun);
+    }
+
+    private RescueReport rescue(String stream, String server, boolean isDryRun) {
         SimulatedServer leader = metaLeader();
         world.runFor(Duration.ofSeconds(2));
-        return leader.ask(node -> node.member().streamRescue().rescue(KEY, isDryRun));
+        return leader.ask(node -> node.member().streamRescue().rescue(new StreamKey("A", stream), server, isDryRun));
     }
 
     @ParameterizedTest
@@ -131,18 +192,28 @@ class LostMajorityTest {
         expectMessages("s", 6);
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void shouldRecoverIfTheSurvivorLosesPowerWhileItsReplicaIsTakenOver(long seed) {
-        found(seed, 3);
-        List<String> servers = fill("s", 2);
-        SimulatedServer survivor = world.servers.get(servers.get(0));
+    /** Taking a replica over needs fewer operations of the disk than this. */
+    static IntStream diskOperations() {
+        return IntStream.range(0, 24);
+    }
 
-        empty(servers.get(1));
-        world.runUntil(
-                Duration.ofMinutes(1), () -> world.story.stream().anyMatch(line -> line.contains("continues as")));
-        survivor.disk.takeImageAfter(world.random.nextInt(25), true);
-        world.runFor(Duration.ofSeconds(1));
+    /** The stream has just stepped down, so that its files wait for the log to import them again. */
+    @Tag("full")
+    @ParameterizedTest
+    @MethodSource("diskOperations")
+    void shouldRecoverIfTheSurvivorLosesPowerWhileItsReplicaIsTakenOver(int operations) {
+        SimulatedServer survivor = loseOneOfTwoAfterAStepDown(operations);
+        AtomicBoolean hasBegun = new AtomicBoolean();
+        survivor.disk.observe(() -> {
+            if (!hasBegun.get()
+                    && !filesOf(survivor.name, ".*\\.earlier/waiting/.*").isEmpty()) {
+                hasBegun.set(true);
+                survivor.disk.takeImageAfter(operations, true);
+            }
+        });
+
+        assertThat(world.runUntil(Duration.ofMinutes(1), survivor.disk::isImageTaken))
+                .isTrue();
         restart(survivor.name);
 
         publish("s", 4);
@@ -150,17 +221,67 @@ class LostMajorityTest {
         expectMessages("s", 4);
     }
 
+    @Test
+    void shouldKeepAStreamThatHasSteppedDownSinceTheLastCheckpoint() {
+        loseOneOfTwoAfterAStepDown(1);
+        assertThat(world.runUntil(
+                        Duration.ofMinutes(1),
+                        () -> !filesOf("S1", ".*/waiting/.*").isEmpty()))
+                .isTrue();
+
+        publish("s", 4);
+
+        cluster.awaitHealth();
+        expectMessages("s", 4);
+    }
+
+    /** Returns the survivor, which has restarted. */
+    private SimulatedServer loseOneOfTwoAfterAStepDown(long seed) {
+        checkpointBytes = List.of(100_000);
+        found(seed, 2);
+        fill("s", 2);
+        neighbourOf("s", 2);
+        moveToSibling("s");
+        kill("S1", "S2");
+        restart("S1");
+        empty("S2");
+        return world.servers.get("S1");
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void shouldRecoverFromAnEmptyDiskAlthoughTheSurvivorIsDamaged(long seed) {
+        found(seed, 3);
+        List<String> servers = fill("s", 2);
+        world.runFor(UNTIL_CHECKPOINT);
+        kill(servers.get(1));
+        damageSecondMessage(servers.get(0));
+
+        empty(servers.get(1));
+
+        publish("s", 4);
+        assertThat(client.insist("STREAM.INFO.s", "", any -> true)
+                        .at("/state/messages")
+                        .asInt())
+                .isEqualTo(3);
+        assertThat(world.faults).anyMatch(line -> line.contains("no replica has"));
+    }
+
+    /** The server is restarted, and finds the damage. */
+    private void damageSecondMessage(String server) {
+        world.servers.get(server).kill();
+        SimulatedDisk disk = world.servers.get(server).disk.image(true);
+        assertThat(new Damage(world, disk).toMessages(number -> number == 2)).isOne();
+        cluster.start(server, disk);
+        world.runFor(Duration.ofSeconds(5));
+    }
+
     @ParameterizedTest
     @MethodSource("seeds")
     void shouldScaleDownWithoutTheOtherServerAndKeepTheNeighboursOnHold(long seed) {
         found(seed, 3);
         List<String> servers = fill("s", 2);
-        String neighbour = IntStream.range(0, 30)
-                .mapToObj(i -> "other" + i)
-                .filter(name -> !fill(name, 2).isEmpty()
-                        && siteOf(name).group() == siteOf("s").group())
-                .findFirst()
-                .orElseThrow();
+        String neighbour = neighbourOf("s", 2);
         kill(servers.get(1));
 
         client.insist("STREAM.UPDATE.s", config("s", 1), any -> true);
@@ -228,12 +349,44 @@ class LostMajorityTest {
                         .at("/message/data")
                         .asString())
                 .isEqualTo(Base64.getEncoder().encodeToString("another fourth".getBytes(StandardCharsets.UTF_8)));
-        assertThat(world.servers
-                        .get("S2")
-                        .disk
-                        .files(file -> file.toString().replace('\\', '/').matches(oldReplica)))
-                .isNotEmpty();
+        assertThat(filesOf("S2", oldReplica)).isNotEmpty();
         expectMessages("unseen", 3);
+    }
+
+    /** A request that has had no effect yet is forgotten, and sent again. */
+    @Tag("full")
+    @ParameterizedTest
+    @MethodSource("diskOperations")
+    void shouldContinueIfTheLastServerLosesPowerDuringTheRescues(int operations) {
+        found(operations, 3);
+        fill("s", 3);
+        world.runFor(Duration.ofSeconds(2));
+        kill("S2", "S3");
+
+        rescueMeta("S1", 1);
+        losePowerAfter("S1", operations);
+        if (world.servers.get("S1").figures().metaProblem() != null) {
+            rescueMeta("S1", 1);
+        }
+        metaLeader().ask(node -> {
+            node.member().streamRescue().rescue(new StreamKey("A", "s"), "", false);
+            return CompletableFuture.completedFuture(true);
+        });
+        losePowerAfter("S1", operations);
+        if (!world.servers.get("S1").figures().streamProblems().isEmpty()) {
+            rescueStream(false);
+        }
+
+        publish("s", 4);
+        expectMessages("s", 4);
+    }
+
+    private void losePowerAfter(String server, int operations) {
+        SimulatedDisk disk = world.servers.get(server).disk;
+        disk.takeImageAfter(operations, true);
+        world.runUntil(Duration.ofSeconds(5), disk::isImageTaken);
+        restart(server);
+        world.runFor(Duration.ofSeconds(10));
     }
 
     @Test
@@ -250,6 +403,191 @@ class LostMajorityTest {
         cluster.world.servers.keySet().removeAll(List.of("S1", "S2", "S3"));
         cluster.awaitHealth();
         assertThat(siteOf("s").servers()).containsExactly("S4", "S5");
+    }
+
+    @Test
+    void shouldLetTheOperatorChooseIfTheLatestReplicaIsDamaged() {
+        found(1, 5);
+        fill("s", 5);
+        world.runFor(Duration.ofSeconds(2));
+        kill("S4");
+        publish("s", 4);
+        world.runFor(UNTIL_CHECKPOINT);
+        kill("S1", "S2", "S3");
+        restart("S4");
+        damageSecondMessage("S5");
+        rescueMeta("S4", 2);
+        rescueMeta("S5", 2);
+
+        assertThatThrownBy(() -> rescueStream(false))
+                .hasMessageContaining("server 'S5' has the latest log")
+                .hasMessageContaining("compare [S4, S5]");
+        assertThatThrownBy(() -> rescue("s", "S1", false)).hasMessageContaining("server 'S1' is not online with data");
+        assertThat(rescue("s", "S4", true).server()).isEqualTo("S4");
+        RescueReport report = rescue("s", "S5", false);
+
+        assertThat(report.streams())
+                .extracting(RescueReport.Kept::lastSeq, RescueReport.Kept::missing)
+                .containsExactly(tuple(4L, 1L));
+        publish("s", 5);
+        assertThat(filesOf("S4", ".*\\.set-aside/.*")).isNotEmpty();
+    }
+
+    @Test
+    void shouldReportWhatALoneSurvivorGivesUp() {
+        found(1, 5);
+        List<String> servers = fill("s", 3);
+        world.runFor(UNTIL_CHECKPOINT);
+        kill(servers.get(1), servers.get(2));
+        damageSecondMessage(servers.get(0));
+
+        RescueReport report = rescueStream(false);
+
+        assertThat(report.streams()).extracting(RescueReport.Kept::missing).containsExactly(1L);
+    }
+
+    @Test
+    void shouldKeepTheCopyOfAStreamWhoseStepDownTheSurvivorHasMissed() {
+        found(1, 5);
+        assertThat(fill("s", 3)).containsExactly("S1", "S2", "S3");
+        String neighbour = neighbourOf("s", 3);
+        String oldCopy = ".*/data/" + siteOf("s").copy() + "/.*\\.seg";
+        world.runFor(UNTIL_CHECKPOINT);
+        kill("S1");
+        moveToSibling("s");
+        kill("S2", "S3");
+        restart("S1");
+        world.runFor(Duration.ofSeconds(5));
+
+        assertThat(rescue(neighbour, "", false).warning()).contains("has missed that [", "s'] have left the group");
+        world.runFor(UNTIL_CHECKPOINT);
+        assertThat(filesOf("S1", oldCopy)).isNotEmpty();
+
+        restart("S2");
+        restart("S3");
+        world.runFor(
+                Duration.ofMinutes(6)); // the rescued group has ended, because its streams have got their replicas back
+        assertThat(filesOf("S1", oldCopy))
+                .isNotEmpty()
+                .allMatch(file -> file.toString().contains(".set-aside"));
+    }
+
+    @Test
+    void shouldLeaveARescuedStreamInItsCluster() {
+        found(1, 6);
+        List<String> servers = fill("s", 3);
+        world.servers.values().forEach(server -> server.cluster = servers.contains(server.name) ? "C" : "D");
+        world.runFor(Duration.ofSeconds(2));
+        kill(servers.get(1), servers.get(2));
+
+        rescueStream(false);
+        world.runFor(Duration.ofSeconds(20));
+
+        assertThat(siteOf("s").servers()).containsExactly(servers.get(0));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void shouldStopAFormerMajorityThatWasRemovedWhileItWasCutOff(long seed) {
+        found(seed, 3);
+        fill("s", 3);
+        world.runFor(Duration.ofSeconds(2));
+        world.cutOff.addAll(List.of("S2", "S3"));
+        world.runFor(Duration.ofSeconds(10));
+        rescueMeta("S1", 1);
+        world.runFor(Duration.ofSeconds(5));
+        rescueStream(false);
+        remove("S2");
+        remove("S3");
+
+        // The real log sends a removed server nothing.
+        world.cutOff.forEach(name -> world.servers.get(name).isLagging = true);
+        world.cutOff.clear();
+        world.runFor(Duration.ofSeconds(10));
+
+        for (String server : List.of("S2", "S3")) {
+            assertThat(world.servers.get(server).listensTo("s")).as(server).isFalse();
+            assertThat(linesOf(server, "was removed from the cluster")).hasSize(1);
+            assertThat(filesOf(server, ".*\\.set-aside/data/.*")).isNotEmpty();
+        }
+        publish("s", 4);
+    }
+
+    @Test
+    void shouldNotWarnAnEmptyServerOfWhatHappenedBeforeItCame() {
+        checkpointBytes = List.of(100_000);
+        found(1, 3);
+        fill("s", 3);
+        world.runFor(Duration.ofSeconds(2));
+        kill("S2", "S3");
+        rescueMeta("S1", 1);
+        rescueStream(false);
+        remove("S2");
+        world.story.clear();
+
+        empty("S2");
+        empty("S3");
+        cluster.awaitHealth();
+
+        assertThat(linesOf("S2", "WARN")).allMatch(line -> line.contains("the clock of"));
+        assertThat(filesOf("S2", ".*\\.set-aside/.*")).isEmpty();
+    }
+
+    @Test
+    void shouldSayWhatToDoWithoutAMetaLeader() {
+        found(1, 3);
+        empty("S1");
+        empty("S2");
+
+        world.runFor(Duration.ofSeconds(20));
+
+        assertThat(linesOf("S3", "the meta group has no leader"))
+                .singleElement()
+                .asString()
+                .contains("a majority of [S1, S2, S3]", "META.RESCUE");
+    }
+
+    @Test
+    void shouldShowTheLoweredQuorumUntilItExpires() {
+        found(1, 5);
+        kill("S1", "S2", "S3", "S4");
+
+        assertThat(rescueMeta("S5", 2)).isEqualTo(3);
+        world.runFor(Duration.ofMinutes(4));
+        assertThat(world.servers.get("S5").figures().loweredQuorum()).isEqualTo(2);
+        world.runFor(Duration.ofMinutes(2));
+        restart("S4");
+        world.runFor(Duration.ofSeconds(10));
+
+        assertThat(world.servers.get("S5").figures().loweredQuorum()).isZero();
+        assertThat(world.story).noneMatch(line -> line.contains("continues"));
+    }
+
+    @Test
+    void shouldRefuseToRescueAStreamWhileAnOlderVersionRuns() {
+        found(1, 5);
+        List<String> servers = fill("s", 3);
+        kill(servers.get(1), servers.get(2));
+        hearOldVersion(metaLeader().name);
+
+        assertThatThrownBy(() -> rescueStream(true)).hasMessageContaining("server 'older' runs an older version");
+    }
+
+    @Test
+    void shouldIgnoreAnOlderVersionOnceTheMetaGroupIsContinued() {
+        found(1, 3);
+        kill("S2", "S3");
+        rescueMeta("S1", 1);
+        metaLeader();
+
+        hearOldVersion("S1");
+        world.runFor(Duration.ofSeconds(5));
+
+        assertThat(linesOf("S1", "server 'older' is ignored"))
+                .singleElement()
+                .asString()
+                .endsWith("upgrade it");
+        assertThat(world.servers.get("S1").figures().metaProblem()).isNull();
     }
 
     @Test

@@ -68,6 +68,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
 
     final String name;
     final SimulatedDisk disk;
+    final BusyThread streamThread;
     long pausedUntil;
     private long pausedFrom;
 
@@ -88,6 +89,8 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
     /** How many bytes of questions and answers it has got. */
     long receivedCallBytes;
 
+    /** The name of its cluster in a super-cluster. */
+    String cluster = "C";
     /** How far its clock is ahead. */
     Duration clockError;
 
@@ -108,6 +111,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         this.world = world;
         this.name = name;
         this.disk = disk;
+        this.streamThread = new BusyThread(new SimulatedThread(world, this));
         this.leaders = new HeardLeaders(world);
         this.ofClient = router(0);
         this.clockError = Duration.ofHours(world.random.nextInt(8) == 0 ? world.random.nextInt(-3, 4) : 0);
@@ -129,7 +133,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                 .build();
         LaneFactory lanes = new LaneFactory(
                 options,
-                List.of(new SimulatedThread(world, this)),
+                List.of(streamThread),
                 List.of(new RouterPublishers(router(1))),
                 this,
                 world.random,
@@ -208,7 +212,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                 .filter(other -> world.connects(this, other))
                 .map(other -> other.name)
                 .collect(Collectors.toSet());
-        return new Surroundings("C", expected, connected.size(), connected, Surroundings.Gateways.NONE, false);
+        return new Surroundings(cluster, expected, connected.size(), connected, Surroundings.Gateways.NONE, false);
     }
 
     long storedBytes() {

@@ -1,0 +1,69 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.meta.CatalogChange;
+import dev.natsbroker.broker.jetstream.meta.MetaGroup;
+import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.jetstream.peer.Heartbeat;
+import dev.natsbroker.broker.jetstream.peer.MetaEpoch;
+import dev.natsbroker.broker.replication.GroupStatus;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Gets the catalog from another server when this one has missed a rescue and does not follow the meta group, usually because it was removed. It would
+ * go on serving replicas that the cluster has given up. Owned by the control lane.
+ */
+final class CatalogFetch {
+
+    /** Asks for the catalog of the epoch with an id. */
+    private static final Call<Long, CatalogChange> CATALOG = new Call<>("catalog", Long.class, CatalogChange.class);
+
+    private final ClusterContext cluster;
+    private final StoreIdentity identity;
+    private final MetaGroup meta;
+    private final Seat seat;
+    private boolean isFetching;
+
+    CatalogFetch(ClusterContext cluster, StoreIdentity identity, MetaGroup meta, Seat seat) {
+        this.cluster = cluster;
+        this.identity = identity;
+        this.meta = meta;
+        this.seat = seat;
+    }
+
+    void start() {
+        cluster.answer(
+                CATALOG,
+                epoch -> epoch == identity.epoch().id()
+                        ? CompletableFuture.completedFuture(meta.snapshot())
+                        : Attempts.unavailable());
+    }
+
+    /** Called about once a second. */
+    void review() {
+        GroupStatus log = seat.status().log();
+        if (isFetching || log.leader() != null && log.voters().contains(cluster.self())) {
+            return;
+        }
+        MetaEpoch epoch = identity.epoch();
+        cluster.roster().online().entrySet().stream()
+                .filter(other -> knowsLaterRescue(other.getValue(), epoch))
+                .findFirst()
+                .ifPresent(other -> fetch(other.getKey(), epoch));
+    }
+
+    private boolean knowsLaterRescue(Heartbeat other, MetaEpoch epoch) {
+        return other.recovery().epoch().equals(epoch)
+                && other.recovery().rescuedAt() > cluster.catalog().revision();
+    }
+
+    private void fetch(String server, MetaEpoch epoch) {
+        isFetching = true;
+        cluster.ask(server, CATALOG, epoch.id()).whenComplete((snapshot, failure) -> {
+            isFetching = false;
+            if (failure == null && epoch.equals(identity.epoch())) {
+                meta.learn(snapshot);
+            }
+        });
+    }
+}

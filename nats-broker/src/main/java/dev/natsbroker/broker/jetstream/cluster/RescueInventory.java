@@ -1,0 +1,99 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.engine.StreamInfos;
+import dev.natsbroker.broker.jetstream.meta.GroupRecord;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.peer.Call;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a replica holds, for the rescue of its group.
+ *
+ * @param streams the streams that the catalog has in the group
+ * @param leftOver copies of streams that have left the group without this replica noticing, and that may be gone where they went
+ */
+record RescueInventory(List<RescueReport.Kept> streams, List<LeftOver> leftOver) {
+
+    /** Asks for that of the group with an id. */
+    static final Call<Long, RescueInventory> CALL = new Call<>("inventory", Long.class, RescueInventory.class);
+
+    /** @param copy its number */
+    record LeftOver(StreamKey key, long copy) {}
+
+    /** That of this server's replica. Called on the control lane. */
+    static CompletableFuture<RescueInventory> of(ClusterContext cluster, Groups.Joined group) {
+        Map<Long, Long> missing = group.streams().progress().incomplete();
+        List<CompletableFuture<RescueReport.Kept>> kept = cluster.catalog().streams().stream()
+                .filter(stream -> stream.site().group() == group.seat().group().id())
+                .sorted(Comparator.comparing(StreamRecord::account)
+                        .thenComparing(stream -> stream.config().name()))
+                .map(stream -> keptOf(
+                        stream.key(),
+                        group.streams().copy(stream.site().copy()),
+                        missing.getOrDefault(stream.site().copy(), 0L)))
+                .toList();
+        List<LeftOver> leftOver = group.streams().copies().stream()
+                .filter(copy -> isLeftOver(cluster, copy))
+                .map(copy -> new LeftOver(Home.keyOf(copy), cluster.numberOf(copy)))
+                .sorted(Comparator.comparingLong(LeftOver::copy))
+                .toList();
+        return CompletableFuture.allOf(kept.toArray(CompletableFuture[]::new))
+                .thenApply(all -> new RescueInventory(
+                        kept.stream().map(CompletableFuture::join).toList(), leftOver));
+    }
+
+    private static CompletableFuture<RescueReport.Kept> keptOf(StreamKey key, @Nullable StreamCopy copy, long missing) {
+        if (copy == null) { // the replica has missed its creation or its arrival
+            return CompletableFuture.completedFuture(
+                    new RescueReport.Kept(key.account(), key.name(), 0, 0, StreamInfos.timeOf(0), 0));
+        }
+        return copy.ask(() -> new RescueReport.Kept(
+                key.account(),
+                key.name(),
+                copy.store().messages(),
+                copy.store().lastSequence(),
+                StreamInfos.timeOf(copy.store().lastTimeNanos()),
+                missing));
+    }
+
+    private static boolean isLeftOver(ClusterContext cluster, StreamCopy copy) {
+        StreamRecord stream = cluster.catalog().find(Home.keyOf(copy));
+        if (stream == null
+                || !stream.created().equals(copy.created())
+                || cluster.numberOf(copy) >= stream.site().copy()) {
+            return false;
+        }
+        GroupRecord group = cluster.catalog().groups().get(stream.site().group());
+        boolean isRescued = group != null
+                && group.continuation() != null
+                && !group.continuation().isLossless();
+        return isRescued || stream.site().leaderIn(cluster.roster()) == null;
+    }
+
+    /** This one with what was missing {@code before}: a replica that nobody can repair gives that up at once, and lacks nothing then. */
+    RescueInventory lacking(RescueInventory before) {
+        Map<StreamKey, Long> missing = before.streams.stream()
+                .collect(Collectors.toMap(
+                        stream -> new StreamKey(stream.account(), stream.name()), RescueReport.Kept::missing));
+        return new RescueInventory(
+                streams.stream()
+                        .map(stream -> new RescueReport.Kept(
+                                stream.account(),
+                                stream.name(),
+                                stream.messages(),
+                                stream.lastSeq(),
+                                stream.lastTs(),
+                                Math.max(
+                                        stream.missing(),
+                                        missing.getOrDefault(new StreamKey(stream.account(), stream.name()), 0L))))
+                        .toList(),
+                before.leftOver);
+    }
+}
