@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.monitoring.jetstream;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.info.StreamSourceInfo;
@@ -75,14 +76,16 @@ record Jsz(
      * @param sync {@code always}: an acknowledged message is on the disk; {@code lazy}: it is there after {@code sync_interval}
      * @param journal how the writing goes
      * @param problems what is wrong
+     * @param catchingUp the replicas of this server that catch up or are repaired
      * @param unservedAccounts accounts that have stored streams, but no JetStream by the configuration
      */
     record Own(
             @OmitEmpty String sync,
             @OmitEmpty @Nullable Journal journal,
             @OmitEmpty List<JetStreamProblem> problems,
+            @OmitEmpty List<ClusterFigures.CatchUp> catchingUp,
             @OmitEmpty List<String> unservedAccounts) {
-        static final Own NONE = new Own("", null, List.of(), List.of());
+        static final Own NONE = new Own("", null, List.of(), List.of(), List.of());
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.monitoring.jetstream;
 
+import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.jetstream.cluster.FollowedStream;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Collects {@link Jsz} from a running broker. Thread-safe; waits up to two seconds for the streams. */
 public final class JszSource {
@@ -87,14 +89,23 @@ public final class JszSource {
                 general.meta(),
                 details,
                 engine.accounts().size(),
-                own(engine, lanes, JetStreamProblems.find(jetStream, inquiry, lanes, figures)));
+                own(
+                        engine,
+                        lanes,
+                        JetStreamProblems.find(jetStream, inquiry, lanes, figures),
+                        inquiry.cluster(jetStream)));
     }
 
-    private static Jsz.Own own(JetStream engine, Collection<LaneFigures> lanes, List<JetStreamProblem> problems) {
+    private static Jsz.Own own(
+            JetStream engine,
+            Collection<LaneFigures> lanes,
+            List<JetStreamProblem> problems,
+            @Nullable ClusterFigures cluster) {
         return new Jsz.Own(
                 syncMode(engine),
                 journal(engine.laneCount(), lanes),
                 problems,
+                cluster == null ? List.of() : cluster.catchingUp(),
                 engine.waitingAccounts().stream().sorted().toList());
     }
 

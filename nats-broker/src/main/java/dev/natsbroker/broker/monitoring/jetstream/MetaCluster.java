@@ -15,7 +15,8 @@ import java.util.List;
  * @param peer its id
  * @param replicas the other servers; only the leader knows whether they are current
  * @param clusterSize how many servers vote
- * @param quorumNeeded how many of them are a majority
+ * @param quorumNeeded how many of them are a majority, or are enough for a rescue
+ * @param rescue whether the quorum is lowered, and the group has not continued yet
  * @param pending requests to the API that wait for their turn on this server
  * @param pendingRequests those of them that ask for no info
  * @param pendingInfos the others
@@ -28,6 +29,7 @@ public record MetaCluster(
         @OmitEmpty List<PeerInfo> replicas,
         int clusterSize,
         int quorumNeeded,
+        @OmitEmpty boolean rescue,
         int pending,
         int pendingRequests,
         int pendingInfos,
@@ -36,13 +38,16 @@ public record MetaCluster(
         ClusterFigures.Group meta = figures.meta();
         String leader = meta == null ? "" : meta.leader();
         int voters = meta == null ? 0 : meta.status().log().voters().size();
+        int majority = meta == null ? 0 : voters / 2 + 1;
+        boolean isLowered = figures.loweredQuorum() > 0;
         return new MetaCluster(
                 figures.cluster(),
                 leader,
                 leader.isEmpty() ? "" : ShortHash.of(leader),
                 meta == null ? List.of() : meta.replicas(),
                 voters,
-                meta == null ? 0 : voters / 2 + 1,
+                isLowered ? figures.loweredQuorum() : majority,
+                isLowered,
                 backlog.waiting(),
                 backlog.waitingRequests(),
                 backlog.waitingInfos(),
@@ -62,6 +67,7 @@ public record MetaCluster(
                         List.of(),
                         clusterSize,
                         quorumNeeded,
+                        rescue,
                         pending,
                         pendingRequests,
                         pendingInfos,

@@ -8,6 +8,10 @@ import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.Folders;
 import io.nats.client.impl.Headers;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -100,6 +104,22 @@ class JoiningServersTest {
                 .isZero();
     }
 
+    /** S1 founds the cluster, because its name is the first. Two servers are a majority of the three that it lists, but not of four. */
+    @Test
+    void shouldCountARouteOnceThatIsListedTwice() throws IOException {
+        InetAddress loopback = InetAddress.getByName("127.0.0.1");
+        try (ServerSocket silent = new ServerSocket(0, 50, loopback);
+                ServerSocket alsoSilent = new ServerSocket(0, 50, loopback)) {
+            String routes = "[\"%1$s\", \"%1$s\", \"nats://127.0.0.1:%2$d\", \"nats://127.0.0.1:%3$d\"]"
+                    .formatted(cluster.start("S2").clusterUri(), silent.getLocalPort(), alsoSilent.getLocalPort());
+
+            cluster.start("S1", "cluster { name: C1, listen: \"127.0.0.1:-1\", routes: " + routes + " }");
+
+            assertThat(cluster.connect("S1").create("s", 2, "").at("/cluster/replicas"))
+                    .hasSize(1);
+        }
+    }
+
     /** The steps of "A lost majority" in the manual. */
     @Test
     void shouldContinueFromTheLastServer() {
@@ -113,11 +133,20 @@ class JoiningServersTest {
         cluster.stop("S3");
 
         cluster.await(
-                "the lower quorum",
-                () -> system.api("META.RESCUE", "{'quorum_needed':1}")
-                                .path("prev_quorum")
-                                .asInt(0)
-                        == 2);
+                "a quorum that is not reached",
+                () -> system.api("META.RESCUE", "{'quorum_needed':2}").has("new_quorum"));
+        assertThat(cluster.page("S1", "/jsz").at("/meta_cluster/rescue").asBoolean(false))
+                .isTrue();
+        JsonNode unreadable = system.api("META.RESCUE", "x");
+        assertThat(ClusterClient.codeOf(unreadable)).isEqualTo(10025);
+        assertThat(unreadable.path("server").asString("")).isEqualTo("S1");
+        assertThat(app.once("$JS.API.META.RESCUE", new Headers(), "{'quorum_needed':1}")
+                        .isMissingNode())
+                .isTrue();
+        assertThat(system.ok("META.RESCUE", "{'quorum_needed':1}")
+                        .path("prev_quorum")
+                        .asInt(0))
+                .isEqualTo(2);
         String subject = "$BROKER.API.STREAM.RESCUE.APP.s";
         cluster.await(
                 "a dry run",
@@ -136,6 +165,69 @@ class JoiningServersTest {
         cluster.await("three replicas", () -> app.serversOf("s").size() == 3);
         app.makeLeader("s", "S2");
         assertThat(app.contents("s")).isEqualTo(texts(1, 4));
+    }
+
+    @Test
+    void shouldContinueFromALastServerThatHasLostItsLogs() throws IOException {
+        startAll("S1", "S2", "S3");
+        ClusterClient before = cluster.connect("S1");
+        before.create("s", 3, "");
+        before.publish("s", 1, 3);
+        before.makeLeader("s", "S1");
+        cluster.names().forEach(cluster::stop);
+        for (Path file : Folders.files(Disk.system(), cluster.storeOf("S1").resolve("jetstream/cluster"))) {
+            if (file.getParent().endsWith("log")) {
+                Files.delete(file);
+            }
+        }
+        cluster.start("S1");
+        ClusterClient system = cluster.connect("S1", "sys");
+
+        cluster.await(
+                "the lower quorum",
+                () -> system.api("META.RESCUE", "{'quorum_needed':1}").has("new_quorum"));
+        cluster.await(
+                "the rescue",
+                () -> system.once("$BROKER.API.STREAM.RESCUE.APP.s", new Headers(), "")
+                        .has("rescued"));
+
+        ClusterClient app = cluster.connect("S1");
+        app.publish("s", 4, 4);
+        assertThat(app.contents("s")).isEqualTo(texts(1, 4));
+    }
+
+    @Test
+    void shouldShowInJszWhatADamagedReplicaWaitsFor() throws IOException {
+        startAll("S1", "S2", "S3", "S4");
+        ClusterClient app = cluster.connect("S1");
+        app.create("s", 2, "'placement':{'tags':['!is:S1','!is:S2']}");
+        app.publish("s", 1, 3);
+        app.makeLeader("s", "S3");
+        cluster.stop("S3");
+        cluster.stop("S4");
+        for (Path file : Folders.files(Disk.system(), cluster.storeOf("S3"))) {
+            if (file.toString().endsWith(".seg")) {
+                Files.writeString(
+                        file,
+                        Files.readString(file, StandardCharsets.ISO_8859_1).replace("message-2", "massage-2"),
+                        StandardCharsets.ISO_8859_1);
+            }
+        }
+
+        cluster.start("S3");
+
+        cluster.await(
+                "the reason",
+                () -> cluster.page("S3", "/jsz")
+                        .at("/catching_up/0/reason")
+                        .asString("")
+                        .contains("offline"));
+        JsonNode replica = cluster.page("S3", "/jsz").at("/catching_up/0");
+        assertThat(replica.propertyNames())
+                .containsExactly("account", "stream", "raft_group", "missing_messages", "lag", "reason");
+        assertThat(replica.path("missing_messages").asInt()).isOne();
+        startAll("S4");
+        assertThat(cluster.page("S3", "/jsz").has("catching_up")).isFalse();
     }
 
     @Test
