@@ -46,7 +46,11 @@ public final class Upkeep {
     /** Enters the servers that are new, or have changed. */
     public void enterServers() {
         if (meta.group().isLeader() && entering.isDone() && !newServers().isEmpty()) {
-            entering = meta.group().decide(change -> change.servers().addAll(newServers()));
+            entering = meta.group().decide(change -> {
+                // All are named again: a server that comes from version 0.2.0 has stored them without the newer fields.
+                change.servers().addAll(meta.catalog().servers().values());
+                change.servers().addAll(newServers());
+            });
         }
     }
 
