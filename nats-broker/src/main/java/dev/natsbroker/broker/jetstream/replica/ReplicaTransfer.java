@@ -38,7 +38,7 @@ public record ReplicaTransfer(ReplicaContext context, Place earlier, Place next)
         // From this rename on, the earlier group cannot get this replica's vote again.
         Path taken = next.directory.resolveSibling(next.directory.getFileName() + ".earlier");
         ReplicaFiles to = new ReplicaFiles(disk, next.directory);
-        if (!wasOpened && !disk.exists(to.data()) && !disk.exists(taken) && disk.exists(earlier.directory)) {
+        if (!wasOpened && !holdsReplica(to) && !disk.exists(taken) && disk.exists(earlier.directory)) {
             rename(disk, earlier.directory, taken);
         }
         ReplicaFiles from = new ReplicaFiles(disk, taken);
@@ -47,6 +47,13 @@ public record ReplicaTransfer(ReplicaContext context, Place earlier, Place next)
         }
         Folders.remove(disk, taken);
         Folders.remove(disk, earlier.directory);
+    }
+
+    /** Another group of this server may export a stream to the folder before the replica is there. */
+    private boolean holdsReplica(ReplicaFiles files) throws IOException {
+        Disk disk = context.disk();
+        Path waiting = ImportedFolders.of(disk, files.root()).waiting();
+        return disk.exists(files.log()) || disk.list(files.data()).stream().anyMatch(path -> !path.equals(waiting));
     }
 
     /** Returns whether the log could be read. */
@@ -61,22 +68,12 @@ public record ReplicaTransfer(ReplicaContext context, Place earlier, Place next)
             Folders.remove(disk, to.log());
             disk.syncDirectory(to.root());
         }
-        moveImports(from, to);
+        if (disk.exists(to.data())) { // an export has come too early: that stream is repaired instead
+            Folders.remove(disk, ImportedFolders.of(disk, to.root()).waiting());
+            disk.delete(to.data());
+        }
         rename(disk, from.data(), to.data());
         return isCopied;
-    }
-
-    /** The log may import them after the checkpoint, and no other replica may be left to repair from. */
-    private void moveImports(ReplicaFiles from, ReplicaFiles to) throws IOException {
-        Disk disk = context.disk();
-        Path waiting = ImportedFolders.of(disk, to.root()).waiting();
-        for (Path folder : disk.list(ImportedFolders.of(disk, from.root()).waiting())) {
-            Path target = waiting.resolve(folder.getFileName());
-            if (!disk.exists(target)) {
-                Folders.make(disk, waiting);
-                rename(disk, folder, target);
-            }
-        }
     }
 
     private static Consensus.Membership membership(Place place, ReplicaFiles files, LogMark checkpoint) {

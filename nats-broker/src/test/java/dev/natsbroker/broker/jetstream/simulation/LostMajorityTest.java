@@ -206,7 +206,7 @@ class LostMajorityTest {
         AtomicBoolean hasBegun = new AtomicBoolean();
         survivor.disk.observe(() -> {
             if (!hasBegun.get()
-                    && !filesOf(survivor.name, ".*\\.earlier/waiting/.*").isEmpty()) {
+                    && !filesOf(survivor.name, ".*\\.earlier/data/waiting/.*").isEmpty()) {
                 hasBegun.set(true);
                 survivor.disk.takeImageAfter(operations, true);
             }
