@@ -11,6 +11,7 @@ import dev.natsbroker.broker.jetstream.peer.Charter;
 import dev.natsbroker.broker.jetstream.peer.Codec;
 import dev.natsbroker.broker.jetstream.peer.Founding;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
+import dev.natsbroker.broker.jetstream.peer.MetaEpoch;
 import dev.natsbroker.broker.jetstream.peer.RecoveryStatus;
 import dev.natsbroker.broker.jetstream.peer.Roster;
 import dev.natsbroker.broker.jetstream.peer.ServerProfile;
@@ -202,7 +203,8 @@ public final class ClusterNode {
                 shownPresence(),
                 setup.clock().now().toEpochMilli(),
                 identity.isExtension(),
-                member == null ? Map.of() : member.progress(), recoveryStatus());
+                member == null ? Map.of() : member.progress(),
+                recoveryStatus());
         roster.heard(self, own);
         if (member != null) {
             member.noteLeaders();
@@ -218,7 +220,10 @@ public final class ClusterNode {
         return present == null
                 ? RecoveryStatus.NONE
                 : new RecoveryStatus(
-                        identity.epoch(), present.meta().catalog().rescuedAt(), others.includesAnyOf(present::serverNames), conflict() != null);
+                        identity.epoch(),
+                        present.meta().catalog().rescuedAt(),
+                        others.includesAnyOf(present::serverNames),
+                        conflict() != null);
     }
 
     private void hear(String from, byte[] message) {
@@ -241,9 +246,16 @@ public final class ClusterNode {
             warn(
                     from,
                     "server '" + from + "' is ignored because it has the data of JetStream cluster "
-                            + OtherClusters.nameOf(heartbeat.charter(), heartbeat.recovery().epoch())
+                            + OtherClusters.nameOf(
+                                    heartbeat.charter(), heartbeat.recovery().epoch())
                             + ", and this server that of " + OtherClusters.nameOf(identity.charter(), identity.epoch())
                             + ": start the one that does not belong here with an empty store_dir");
+        } else if (OtherClusters.isLeftBehind(heartbeat, identity)) {
+            others.heard(from, heartbeat);
+            warn(
+                    from,
+                    "server '" + from
+                            + "' is ignored because its version cannot join a meta group that was continued without a majority: upgrade it");
         } else {
             welcome(from, heartbeat);
         }
@@ -272,7 +284,7 @@ public final class ClusterNode {
             return;
         }
         try {
-            identity.join(charter, around.awaitsHub() && isOfHub(charter, around));
+            identity.join(charter, around.awaitsHub() && isOfHub(charter, around), latestEpoch());
             become(charter);
             beat(null);
         } catch (IOException e) {
@@ -282,10 +294,17 @@ public final class ClusterNode {
         }
     }
 
+    /** A new server has no part in the earlier ones. */
+    private MetaEpoch latestEpoch() {
+        return roster.online().values().stream()
+                .map(other -> other.recovery().epoch())
+                .reduce(MetaEpoch.FIRST, (latest, other) -> other.isAfter(latest) ? other : latest);
+    }
+
     private String reasonToWait(Surroundings around) {
         if (Founding.chartersOf(roster.online()).size() > 1) {
-            return "does not know which cluster to join, because the servers " + roster.online().keySet()
-                    + " have the data of different ones: stop those that do not belong here";
+            return "does not know which cluster to join, because the servers "
+                    + roster.online().keySet() + " have the data of different ones: stop those that do not belong here";
         }
         if (around.awaitsHub()) {
             return "waits for the JetStream cluster of its hub: check the leaf node connection of the system account and that the domain is the same, or set"

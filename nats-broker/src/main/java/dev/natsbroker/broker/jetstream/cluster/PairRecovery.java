@@ -45,7 +45,11 @@ final class PairRecovery {
 
     private CompletableFuture<Void> consider(GroupRecord group, List<ReplicaStanding> standings) {
         ReplicaStanding best = standings.stream().max(ReplicaStanding.BY_WORTH).orElse(null);
-        if (best == null || !best.hasAllCommitted() || best.isLed() || best.hasMajorityAmong(standings)) {
+        if (best == null
+                || !best.hasAllCommitted()
+                || !best.covers(standings)
+                || best.isLed()
+                || best.hasMajorityAmong(standings)) {
             return CompletableFuture.completedFuture(null);
         }
         boolean isOtherAway = standings.size() == 1;
@@ -54,9 +58,10 @@ final class PairRecovery {
         }
         Continuation how = new Continuation(group.id(), group.founders(), best.server(), best.store(), true);
         return new RescueDecisions(meta)
-                .continueGroup(how, group.servers())
+                .continueGroup(how, group.servers(), List.of())
                 .thenAccept(id -> cluster.log()
-                        .info("JetStream: group " + best.group() + " continues as " + cluster.charter().id() + '-' + id
+                        .info("JetStream: group " + best.group() + " continues as "
+                                + cluster.charter().id() + '-' + id
                                 + " from server '" + best.server() + "', which has all of it: the other server "
                                 + (isOtherAway ? "is away, and a stream has to move" : "has lost its log")));
     }
@@ -65,7 +70,9 @@ final class PairRecovery {
     private boolean isAwaited(GroupRecord group) {
         return cluster.catalog().streams().stream().anyMatch(stream -> {
             Move move = stream.move();
-            return move != null && stream.site().group() == group.id() && move.target().leaderIn(cluster.roster()) != null;
+            return move != null
+                    && stream.site().group() == group.id()
+                    && move.target().leaderIn(cluster.roster()) != null;
         });
     }
 }

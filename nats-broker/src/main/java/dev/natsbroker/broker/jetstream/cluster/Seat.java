@@ -27,15 +27,18 @@ final class Seat {
 
     private final ClusterContext cluster;
     private final StoreIdentity identity;
+    private final boolean isNew;
     private volatile GroupRecord group;
     private volatile Replica replica;
     private CompletableFuture<Void> opening = CompletableFuture.completedFuture(null);
     private volatile boolean isOpen;
+    private volatile boolean hadEmptyLog;
     private boolean isClosed;
 
     Seat(ClusterContext cluster, StoreIdentity identity, GroupRecord group, Replica replica) {
         this.cluster = cluster;
         this.identity = identity;
+        this.isNew = !identity.hasTakenPart(group);
         this.group = group;
         this.replica = replica;
     }
@@ -61,22 +64,25 @@ final class Seat {
 
     /** Whether the group continues another one, and has not admitted a majority of its servers yet. Thread-safe. */
     boolean lacksMembers() {
-        return group.continuation() != null && status().log().voters().size() <= group.servers().size() / 2;
+        return group.continuation() != null
+                && status().log().voters().size() <= group.servers().size() / 2;
     }
 
     /** Opens the replica when the one that it continues is closed. */
     void openAfter(CompletableFuture<?> earlierClosed) {
-        opening = cluster.onControl(earlierClosed.exceptionally(failure -> null)).thenCompose(closed -> tryToOpen());
+        opening =
+                cluster.onControl(earlierClosed.exceptionally(failure -> null)).thenCompose(closed -> tryToOpen());
     }
 
     /** Closes the replica, and opens another one in its place: the meta group has a new epoch. */
     void replace(GroupRecord nextGroup, Supplier<Replica> next) {
         isOpen = false;
-        openAfter(cluster.onControl(opening.thenCompose(done -> replica.close())).whenComplete((closed, failure) -> {
-            isOpen = false;
-            group = nextGroup;
-            replica = next.get();
-        }));
+        openAfter(
+                cluster.onControl(opening.thenCompose(done -> replica.close())).whenComplete((closed, failure) -> {
+                    isOpen = false;
+                    group = nextGroup;
+                    replica = next.get();
+                }));
     }
 
     void open() {
@@ -100,7 +106,7 @@ final class Seat {
 
     private void openFiles() throws IOException {
         if (!isOpen) {
- new Predecessor(cluster, identity, group).takeOver();
+            new Predecessor(cluster, identity, group).takeOver();
             replica.open(group.founders(), identity.isFounding(group), group.firstLeader());
             isOpen = true;
         }
@@ -153,6 +159,14 @@ final class Seat {
 
     CompletableFuture<Void> close() {
         isClosed = true;
-        return cluster.onControl(opening.thenCompose(done -> replica.close()));
+        return cluster.onControl(opening.thenCompose(done -> {
+            hadEmptyLog = isNew && status().log().stored().last().index() < 0;
+            return replica.close();
+        }));
+    }
+
+    /** Whether the log is known to have had no entry when it was closed. One from an earlier run may just be unreadable. Thread-safe. */
+    boolean hadEmptyLog() {
+        return hadEmptyLog;
     }
 }
