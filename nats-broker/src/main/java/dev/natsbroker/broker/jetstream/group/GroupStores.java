@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -257,11 +258,12 @@ final class GroupStores implements BlockLog.Listener {
 
     /** Opens and logs a store that a majority of the servers has exported, this one included. */
     CompletableFuture<StreamCopy> importStore(long number) {
-        return whileCreating(context.read(lane, () -> folders.imports().take(number))
-                .thenCompose(entry -> entry == null
+        return whileCreating(context.read(
+                        lane, () -> Optional.ofNullable(folders.imports().take(number)))
+                .thenCompose(entry -> entry.isEmpty()
                         ? Attempts.unavailable()
-                        : context.read(lane, () -> folders.openImported(number, entry))
-                                .thenApply(opened -> logImport(opened, Codec.encode(entry)))));
+                        : context.read(lane, () -> folders.openImported(number, entry.get()))
+                                .thenApply(opened -> logImport(opened, Codec.encode(entry.get())))));
     }
 
     private StreamCopy logImport(StoreFolders.Opened opened, byte[] entry) {

@@ -4,7 +4,9 @@ import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class RepairReport {
     private static final Duration INTERVAL = Duration.ofSeconds(10);
 
+    /** A server that has just started takes the others for offline until it has their heartbeats. */
+    private static final Duration QUIET_AT_START = Duration.ofSeconds(3);
+
     /** A group may have thousands of streams that wait for the same reason. */
     private static final int WARNINGS_MAX = 10;
 
@@ -20,6 +25,8 @@ final class RepairReport {
     private final String subject;
     private final Map<Long, String> problems = new ConcurrentHashMap<>();
     private final Map<Long, String> obstacles = new HashMap<>();
+    private final Set<Long> untold = new HashSet<>();
+    private final long loadedAt;
     private long reportedAt;
     private long fetchedBytes;
     private int warnings;
@@ -27,6 +34,7 @@ final class RepairReport {
     RepairReport(ReplicaContext context, String group) {
         this.context = context;
         this.subject = Replica.logPrefix(group);
+        this.loadedAt = context.pace().nanoTime();
     }
 
     /** Why a store is not complete, or null. Any thread may ask. */
@@ -70,9 +78,13 @@ final class RepairReport {
     }
 
     void waits(GroupStores.Member member, String obstacle) {
-        boolean isNew = !obstacle.equals(obstacles.put(member.number(), obstacle));
+        if (!obstacle.equals(obstacles.put(member.number(), obstacle))) {
+            untold.add(member.number());
+        }
         progress(member, 0);
-        if (isNew && warnings++ < WARNINGS_MAX) {
+        if (context.pace().hasPassed(QUIET_AT_START, loadedAt)
+                && untold.remove(member.number())
+                && warnings++ < WARNINGS_MAX) {
             context.log().warn(nameOf(member) + problems.get(member.number()));
         }
     }
@@ -85,6 +97,7 @@ final class RepairReport {
 
     /** A store is complete, or has gone. */
     void ended(long number) {
+        untold.remove(number);
         obstacles.remove(number);
         if (problems.remove(number) != null && problems.isEmpty()) {
             context.log().info(subject + "is complete again, after fetching " + kibibytes());
