@@ -175,6 +175,36 @@ class RepairTest {
         }
     }
 
+    /** The index that is made from a damaged segment lacks the damaged message, and only the checkpoint says that it is missing. */
+    @Test
+    void shouldRememberDamageThroughACrashBetweenANewIndexAndItsCheckpoint() throws IOException {
+        create("s");
+        for (int number = 1; number <= 40; number++) { // several in a segment
+            client.gather("s", "message-" + number + ';', ack -> ack.json().has("seq"));
+        }
+        stop("S3");
+        SimulatedDisk disk = disk("S3").image(false);
+        Path index = disk.files(file -> Damage.isOfReplica(file) && file.endsWith("00000000000000000001.idx"))
+                .get(0);
+        disk.delete(index);
+        assertThat(new Damage(world, disk).toMessages(number -> number == 3)).isOne();
+        disk.observe(() -> {
+            if (disk.exists(index)) {
+                disk.image(false);
+            }
+        });
+        cluster.start("S3", disk);
+        world.servers.get("S3").losesRepairs = true;
+        published = 40;
+        publish("s", 30); // enough for a checkpoint
+        assertThat(world.runUntil(SETTLING, disk::isImageTaken)).isTrue();
+        world.servers.get("S3").kill();
+
+        cluster.start("S3", disk.image(false));
+
+        assertThat(sequencesAt("S3", "s")).hasSize(70);
+    }
+
     @Test
     void shouldFetchAStreamWhoseFolderHasGone() throws IOException {
         create("s");

@@ -158,7 +158,9 @@ final class CheckpointCapture {
 
     private void captureIndexes(StoreCheckpoint work) {
         for (Segment segment : core.segments.all()) {
-            if (segment.sealed && !segment.indexed && segment.index != null && segment.listed != null) {
+            if (segment.awaitsCheckpoint) {
+                work.unindexed.add(segment);
+            } else if (segment.sealed && !segment.indexed && segment.index != null && segment.listed != null) {
                 SegmentContents contents = SegmentContents.of(segment, segment.index, core.table, segment.listed);
                 work.indexFiles.add(new StoreCheckpoint.NewFile(
                         core.files.index(segment.first, segment.generation), IndexFile.encode(core.asset, contents)));
@@ -254,7 +256,8 @@ final class CheckpointCapture {
         if (core.deleted) {
             return;
         }
-        core.dirty |= !work.compactions.isEmpty();
+        core.dirty |= !work.compactions.isEmpty() || !work.unindexed.isEmpty();
+        work.unindexed.forEach(segment -> segment.awaitsCheckpoint = false);
         work.indexed.forEach(segment -> {
             segment.indexed = true;
             segment.listed = null;

@@ -40,6 +40,11 @@ final class Segment {
     boolean unforced;
     /** Whether a record turned out to be damaged: it is not rewritten then, so that nothing unread is thrown away. */
     boolean damaged;
+    /**
+     * Whether its index has to wait for one checkpoint. The last one names an index file, and does not know of the damage: after a crash it
+     * would take the new file, which lacks the damaged messages, for all that there is.
+     */
+    boolean awaitsCheckpoint;
     /** Whether the sync thread works with its file, which must stay open until then. */
     boolean pinned;
     /** Whether a rewriting found nothing to keep: it goes with the next checkpoint. */

@@ -33,6 +33,7 @@ final class StoreCheckpoint implements CheckpointWork {
 
     final Map<Segment, DiskFile> unforced = new LinkedHashMap<>();
     final List<Segment> indexed = new ArrayList<>();
+    final List<Segment> unindexed = new ArrayList<>();
     final List<NewFile> indexFiles = new ArrayList<>();
     final List<NewFile> consumerFiles = new ArrayList<>();
 
