@@ -47,5 +47,10 @@ public record GroupStatus(
     public record Stored(long first, LogMark last, long bytes, String votedFor) {
         /** Of a log that is not open. */
         public static final Stored NOTHING = new Stored(0, LogMark.START, 0, "");
+
+        /** Whether it has never had a block. The first entry only names the founders, each of which writes it by itself. */
+        public boolean isUnused() {
+            return last.index() < 1;
+        }
     }
 }

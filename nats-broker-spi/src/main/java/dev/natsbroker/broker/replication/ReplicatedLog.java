@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface ReplicatedLog extends AutoCloseable {
 
-
     /** Receives the events of a log, one at a time and in their order, on any thread. Must not block. */
     interface Listener {
 
@@ -55,7 +54,7 @@ public interface ReplicatedLog extends AutoCloseable {
     /** Whether this replica may lead; a leader that may not steps down. It votes in both cases. */
     void eligible(boolean isEligible);
 
-    /** Makes another member the leader. Fails within a few seconds if that member does not take over. */
+    /** Makes another member the leader. Fails within a few seconds if that member does not take over, and while the members change. */
     CompletableFuture<Void> handOver(String server);
 
     /**

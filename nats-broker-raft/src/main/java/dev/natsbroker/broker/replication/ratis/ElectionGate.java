@@ -24,7 +24,7 @@ final class ElectionGate {
         this.oldCopies = oldCopies;
         this.progress = progress;
         this.syncer = syncer;
-        this.leaseEndNanos = System.nanoTime() + (mayHaveGrantedLease ? group.nanos(RatisSettings.LEASE_TICKS) : 0);
+        this.leaseEndNanos = System.nanoTime() + (mayHaveGrantedLease ? group.nanos(RatisSettings.LEASE_TICKS + 1) : 0);
     }
 
     /** Once it has heard a leader, Ratis keeps that leader's lease by itself. */

@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.DivisionInfo;
 
 /** Tells the owner when it leads, and asks Ratis to pass the leadership on when this replica should not keep it. Owned by the worker. */
 final class LeaderRole {
@@ -49,19 +48,18 @@ final class LeaderRole {
             if (isAnnounced || !ratis.isAlone()) {
                 resign();
             }
-        } else if (!isAnnounced) {
-            group.events.committed(ratis.division().getRaftLog().getLastCommittedIndex());
-            group.events.leading(term, () -> leads(term));
         } else if (followers.majoritySilentTicks() >= QUORUM_TICKS) {
             stepDown(); // Ratis checks only while it is idle, and a minority that answers keeps it busy
         } else if (syncer.isStalled() && followers.hasQuickVoter(group.nanos(QUICK_ANSWER_TICKS))) {
             resign();
+        } else if (!isAnnounced && ratis.info().isLeaderReady()) {
+            group.events.committed(ratis.division().getRaftLog().getLastCommittedIndex());
+            group.events.leading(term, () -> leads(term));
         }
     }
 
     private boolean leads(long term) {
-        DivisionInfo info = ratis.info();
-        return info.isLeader() && info.isLeaderReady() && info.getCurrentTerm() == term;
+        return ratis.info().isLeader() && ratis.info().getCurrentTerm() == term;
     }
 
     /** Passes the leadership to the follower that is furthest, which saves an election timeout, or else steps down. */

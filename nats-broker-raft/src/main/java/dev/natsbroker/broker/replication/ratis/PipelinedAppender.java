@@ -197,7 +197,7 @@ final class PipelinedAppender extends ThreadlessAppender {
     void sendEntries() {
         pace.endGathering();
         for (Outline log = store.outline(); maySend(log); ) {
-            List<Entry> entries = store.recent(next, log.last().index(), REQUEST_BYTES);
+            List<Entry> entries = store.recent(next, lastToSend(log), REQUEST_BYTES);
             if (entries.isEmpty()) {
                 tasks.execute(this::sendOldEntries);
                 return;
@@ -210,7 +210,7 @@ final class PipelinedAppender extends ThreadlessAppender {
         Outline log = store.outline();
         try {
             if (maySend(log)) {
-                sendNext(log, store.read(next, log.last().index(), REQUEST_BYTES));
+                sendNext(log, store.read(next, lastToSend(log), REQUEST_BYTES));
                 sendEntries();
             }
         } catch (ForgottenException e) {
@@ -222,8 +222,19 @@ final class PipelinedAppender extends ThreadlessAppender {
         return isRunning
                 && !isProbing
                 && log.knows(next - 1)
-                && log.knows(next)
+                && next <= lastToSend(log)
                 && unansweredBytes < (isCongested() ? REQUEST_BYTES : WINDOW_BYTES);
+    }
+
+    /**
+     * Of two members, the one that is being removed stands for nothing once it has that entry. If the leader lost the entry in a crash, it would
+     * not get that member's vote either.
+     */
+    private long lastToSend(Outline log) {
+        Long unsynced = log.members().higherKey(store.durable());
+        return unsynced != null && ratis.previousMembers().size() == 2
+                ? unsynced - 1
+                : log.last().index();
     }
 
     /** On a slow line a full window would delay each answer for longer than the lease that it renews. */

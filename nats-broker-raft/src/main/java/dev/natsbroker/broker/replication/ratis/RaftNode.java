@@ -150,7 +150,7 @@ final class RaftNode implements PeerRpc.Sender {
     private boolean isFitToGoOn() throws IOException {
         boolean isMember = ratis.isMember();
         if (!ratis.info().isAlive()) {
-            if (isMember && !group.isRemoved) {
+            if (isMember && !voteRequests.wasToldToShutDown()) {
                 throw new IllegalStateException("Ratis has shut down");
             }
             return false;
@@ -170,7 +170,7 @@ final class RaftNode implements PeerRpc.Sender {
 
     private void review() throws IOException {
         leaderRole.review();
-        // Neither can disturb a leader: the second one stands for the earliest term that has any.
+        // Neither can disturb a leader: the second one stands once, for the earliest term that has any.
         boolean needsNoTimeout = ratis.isAlone() || (isFirstLeader() && FirstEntry.isUntouched(store));
         if (needsNoTimeout && group.isEligible && ratis.info().isFollower()) {
             ratis.startElection(StartLeaderElectionRequestProto.newBuilder()

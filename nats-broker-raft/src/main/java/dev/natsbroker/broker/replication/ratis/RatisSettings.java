@@ -20,8 +20,11 @@ final class RatisSettings {
 
     static final int ELECTION_TICKS_MAX = 12;
 
-    /** Less than {@link #ELECTION_TICKS_MIN}, because the clocks of two servers do not run at the same rate. */
-    static final int LEASE_TICKS = 7;
+    /** The timeout of the server that stands before the others when all start together. */
+    static final int FIRST_ELECTION_TICKS = 8;
+
+    /** Clocks do not run at the same rate, and a follower of version 0.2.0 rejects pre-votes for no longer than this. */
+    static final int LEASE_TICKS = 6;
 
     /** The owner bounds what is unconfirmed, and a block that Ratis rejects waits for the next tick. */
     private static final int PENDING_WRITES_MAX = 1 << 20;
@@ -53,8 +56,8 @@ final class RatisSettings {
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, ticks(tuning, ELECTION_TICKS_MIN));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, ticks(tuning, ELECTION_TICKS_MAX));
         if (isFirstLeader) {
-            RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, ticks(tuning, LEASE_TICKS));
-            RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, ticks(tuning, LEASE_TICKS));
+            RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, ticks(tuning, FIRST_ELECTION_TICKS));
+            RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, ticks(tuning, FIRST_ELECTION_TICKS));
         }
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, ticks(tuning, ELECTION_TICKS_MAX));
         // A process that was suspended goes on.

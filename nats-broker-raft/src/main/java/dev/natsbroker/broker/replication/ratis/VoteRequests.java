@@ -20,6 +20,12 @@ final class VoteRequests {
     /** Ratis waits for the end of an election before it follows a leader, so that end has to be noticed soon. */
     private static final int POLLS_A_TICK = 10;
 
+    /**
+     * Less than any round. Ratis repeats a round that has timed out, and for a transfer it does so without a pre-vote: a candidate that is cut
+     * off would raise its term again and again, and depose the leader on its return. After a round that has failed, it follows.
+     */
+    private static final int VOTE_TICKS = RatisSettings.FIRST_ELECTION_TICKS - 1;
+
     private final GroupContext group;
     private final RatisServer ratis;
     private final Wire wire;
@@ -29,6 +35,8 @@ final class VoteRequests {
     /** Ratis counts from 0 in each process, so that a late reply could pass for a new one. */
     private final AtomicLong calls = new AtomicLong(ThreadLocalRandom.current().nextLong());
 
+    private volatile boolean wasToldToShutDown;
+
     VoteRequests(GroupContext group, RatisServer ratis, Wire wire, ElectionGate gate) {
         this.group = group;
         this.ratis = ratis;
@@ -36,7 +44,7 @@ final class VoteRequests {
         this.gate = gate;
     }
 
-    /** Waits until the voter replies or Ratis ends the round. */
+    /** Waits until the voter replies or the round ends. */
     RequestVoteReplyProto ask(RequestVoteRequestProto request) throws IOException {
         long call = calls.incrementAndGet();
         BlockingQueue<RequestVoteReplyProto> reply = new LinkedBlockingQueue<>();
@@ -57,7 +65,8 @@ final class VoteRequests {
             throws IOException, InterruptedException {
         RaftPeerId voter = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
         int polls = 0;
-        while (ratis.info().isAlive() && ratis.info().isCandidate() && !gate.isSuspended()) {
+        long deadline = System.nanoTime() + group.nanos(VOTE_TICKS);
+        while (isCandidate() && (request.getPreVote() || System.nanoTime() - deadline < 0)) {
             boolean mayAsk = gate.mayAskForVotes();
             if (mayAsk && (polls % POLLS_A_TICK == 0 || Integer.bitCount(polls) == 1)) {
                 wire.send(Packet.Kind.VOTE, voter, request.toByteArray());
@@ -71,11 +80,21 @@ final class VoteRequests {
         throw new IOException("No vote from " + voter);
     }
 
+    private boolean isCandidate() {
+        return ratis.info().isAlive() && ratis.info().isCandidate() && !gate.isSuspended();
+    }
+
+    /** Whether a leader has replied that this replica is no member, on which Ratis shuts down. */
+    boolean wasToldToShutDown() {
+        return wasToldToShutDown;
+    }
+
     void replied(RequestVoteReplyProto reply) {
         Queue<RequestVoteReplyProto> waiting =
                 open.remove(reply.getServerReply().getCallId());
         if (waiting != null) {
             if (reply.getShouldShutdown()) {
+                wasToldToShutDown = true;
                 group.isRemoved = true;
             }
             waiting.add(reply);

@@ -90,8 +90,9 @@ record ReplicaStanding(
         return !isVoter() && !isFailing;
     }
 
+    /** The first entry of a log only names the founders. */
     boolean isEmpty() {
-        return last.index() < 0 && applied < 0;
+        return last.index() < 1 && applied < 1;
     }
 
     /** The last index of which it has the entry or the effects. */

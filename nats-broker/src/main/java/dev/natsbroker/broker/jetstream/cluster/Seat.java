@@ -160,12 +160,12 @@ final class Seat {
     CompletableFuture<Void> close() {
         isClosed = true;
         return cluster.onControl(opening.thenCompose(done -> {
-            hadEmptyLog = isNew && status().log().stored().last().index() < 0;
+            hadEmptyLog = isNew && status().log().stored().isUnused();
             return replica.close();
         }));
     }
 
-    /** Whether the log is known to have had no entry when it was closed. One from an earlier run may just be unreadable. Thread-safe. */
+    /** Whether the log is known to have had no block when it was closed. One from an earlier run may just be unreadable. Thread-safe. */
     boolean hadEmptyLog() {
         return hadEmptyLog;
     }

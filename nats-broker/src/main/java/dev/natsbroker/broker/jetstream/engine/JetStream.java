@@ -197,7 +197,6 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         return directories;
     }
 
-
     private long usableBytes() {
         try {
             return root.usableBytes();
@@ -242,7 +241,8 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     public CompletableFuture<Void> disable(JetStreamAccount account) {
         setup.control().requireCurrent();
         account.disable();
-        CompletableFuture<Void> done = disabling.exceptionally(failure -> null)
+        CompletableFuture<Void> done = disabling
+                .exceptionally(failure -> null)
                 .thenComposeAsync(
                         before -> {
                             accounts.remove(account.name(), account);

@@ -93,7 +93,6 @@ final class LaneLog implements LogListener {
         return failure;
     }
 
-
     /** @param unwritten counts what the streams hold in memory only */
     void opened(SharedLog log, UnwrittenTails unwritten) {
         current.opened(log);
@@ -121,8 +120,6 @@ final class LaneLog implements LogListener {
             own.close(whenClosed);
         }
     }
-
-
 
     /**
      * Writes what the batch has changed.
@@ -153,8 +150,6 @@ final class LaneLog implements LogListener {
     public void durable(long position) {
         commits().durable(position);
     }
-
-
 
     @Override
     public void failed(JournalFailedException cause) {

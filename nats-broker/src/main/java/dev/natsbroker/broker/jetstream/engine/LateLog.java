@@ -15,7 +15,6 @@ final class LateLog implements CommandLog {
         log = itsLog;
     }
 
-
     /** The log, or null if it is not open. */
     @Nullable
     SharedLog get() {

@@ -24,7 +24,6 @@ final class PendingChanges {
         return change;
     }
 
-
     /** Completes, on the control lane, when the changes of this moment are durable or have failed; at once if there are none. */
     CompletableFuture<Boolean> settled() {
         if (pending.isEmpty()) {

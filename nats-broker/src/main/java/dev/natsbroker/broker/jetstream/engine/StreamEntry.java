@@ -94,7 +94,6 @@ public final class StreamEntry {
         waiting.clear();
     }
 
-
     /** The stream could not be made: what waits for it fails, because there is none. */
     void failed() {
         deleted = true;

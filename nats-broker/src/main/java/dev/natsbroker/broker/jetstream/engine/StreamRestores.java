@@ -124,7 +124,6 @@ public final class StreamRestores {
         List.copyOf(running.values()).forEach(this::abort);
     }
 
-
     private void discard(StreamRestore restore) {
         account.deleting(
                 restore.config().name(),

@@ -25,8 +25,6 @@ final class UnusedStreams {
         return streams == null ? List.of() : streams;
     }
 
-
-
     Collection<String> accounts() {
         return List.copyOf(byAccount.keySet());
     }

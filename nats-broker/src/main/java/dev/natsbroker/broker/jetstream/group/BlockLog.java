@@ -158,7 +158,7 @@ final class BlockLog implements SharedLog, LogWindow {
         reviewWriters(begun);
         Term proposer = term;
         proposer.propose(block).thenRun(() -> {
-            renewLease(begun, proposer.lease());
+            renewLease(begun, proposer);
             confirmed(end);
         });
     }
@@ -189,15 +189,14 @@ final class BlockLog implements SharedLog, LogWindow {
     }
 
     /**
-     * Where all commits take longer than a lease, consumers still have to deliver; one commit that a pause has held up extends nothing.
-     *
-     * @param promised for how long from now no other server leads
+     * Where all commits take longer than a lease, consumers still deliver, as far as the log promises that no other server leads. One commit that
+     * a pause has held up extends nothing.
      */
-    private void renewLease(long proposedAt, Duration promised) {
+    private void renewLease(long proposedAt, Term proposer) {
         long took = pace.nanoTime() - proposedAt;
         long usual = Math.min(took, lastCommitNanos);
         long wanted = Math.max(LEASE.toNanos(), usual + usual / 4);
-        leaseEndNanos = proposedAt + Math.min(wanted, took + promised.toNanos());
+        leaseEndNanos = proposedAt + Math.min(wanted, took + proposer.lease().toNanos());
         lastCommitNanos = took;
         times.add(took);
     }

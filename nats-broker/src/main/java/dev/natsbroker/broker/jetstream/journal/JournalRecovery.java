@@ -57,7 +57,6 @@ public final class JournalRecovery implements LogRecovery {
         this.directory = directory;
     }
 
-
     /** Whether {@code position} was given before the start that {@code checkpoint} was made in or after: that start has decided about it. */
     public static boolean isOfEarlierStart(long position, long checkpoint) {
         return position / START_STEP < checkpoint / START_STEP;
@@ -105,7 +104,7 @@ public final class JournalRecovery implements LogRecovery {
             if (lane.matches() && disk.isDirectory(path)) {
                 int number = Integer.parseInt(lane.group(1));
                 lanes.add(new LaneRecovery(disk, path, isOfThisBoot));
-                    laneNumbers.add(number);
+                laneNumbers.add(number);
             } else if (!path.endsWith(BootNote.NAME)) {
                 foreign.add(path);
             }

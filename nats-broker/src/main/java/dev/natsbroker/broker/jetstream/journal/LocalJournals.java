@@ -20,7 +20,6 @@ public record LocalJournals(Disk disk, Path directory, JournalOptions options, S
         return new JournalRecovery(disk, directory);
     }
 
-
     @Override
     public SharedLog open(int lane, long startPosition, JournalExecutor owner, LogListener listener)
             throws IOException {

@@ -8,7 +8,6 @@ public interface LogListener {
      */
     void durable(long position);
 
-
     /**
      * The log takes nothing more until the server is restarted, and what is not durable yet will not become so: the state of the device is
      * unknown. Called once.

@@ -7,7 +7,6 @@ public interface LogSource {
     /** A recovery of all logs, before the lanes run. */
     LogRecovery recovery();
 
-
     /**
      * Opens a lane's log after its recovery. Waits for the device.
      *

@@ -258,7 +258,6 @@ final class EngineLife implements AutoCloseable {
         return Objects.requireNonNull(served);
     }
 
-
     boolean hasFailed() {
         return Objects.requireNonNull(engine).hasFailed();
     }

@@ -91,7 +91,8 @@ class EngineRestartTest {
 
         // then
         assertThat(next.hasFailed()).isFalse();
-        assertThat(ask(next, "A", "a6")).containsAnyOf("\"seq\":6", "\"seq\":7"); // what was refused may have been written
+        assertThat(ask(next, "A", "a6"))
+                .containsAnyOf("\"seq\":6", "\"seq\":7"); // what was refused may have been written
         assertThat(ask(next, "$JS.API.STREAM.MSG.GET.A", "{\"seq\":5}")).contains("\"seq\":5");
     }
 }

@@ -26,7 +26,6 @@ public final class MemoryLogs implements LogSource {
         this.random = new Random(seed);
     }
 
-
     /** Lets nothing more of a log become durable, or everything again. */
     public void hold(int lane, boolean held) {
         MemoryLog log = logs.get(lane);
@@ -40,7 +39,6 @@ public final class MemoryLogs implements LogSource {
     public LogRecovery recovery() {
         return new Recovery(logs.values());
     }
-
 
     @Override
     public SharedLog open(int lane, long startPosition, JournalExecutor owner, LogListener listener) {
@@ -107,7 +105,6 @@ public final class MemoryLogs implements LogSource {
             }
             commit(true);
         }
-
 
         @Override
         public boolean hasFailed() {

@@ -124,7 +124,6 @@ class SyncThreadTest {
             onDurable.accept(position);
         }
 
-
         @Override
         public void failed(JournalFailedException failure) {
             throw new AssertionError(failure);

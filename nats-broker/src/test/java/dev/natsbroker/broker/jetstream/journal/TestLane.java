@@ -31,7 +31,6 @@ final class TestLane implements JournalExecutor, LogListener {
         durables.add(position);
     }
 
-
     @Override
     public void failed(JournalFailedException cause) {
         if (failure != null) {

@@ -180,7 +180,10 @@ final class AdversarialGroup {
     }
 
     private void commitNext() {
-        if (leader != null && !proposed.isEmpty() && world.nanoTime() - proposedAt >= world.commitDelay.toNanos() && append(leader, proposed.peek())) {
+        if (leader != null
+                && !proposed.isEmpty()
+                && world.nanoTime() - proposedAt >= world.commitDelay.toNanos()
+                && append(leader, proposed.peek())) {
             proposed.remove();
             leader.known = last();
             leader.listener.confirmed(new LogMark(term, last()));
@@ -251,7 +254,7 @@ final class AdversarialGroup {
         public void propose(long itsTerm, byte[] block) {
             if (leader == this && itsTerm == term && server.isAlive()) {
                 proposed.add(block);
- proposedAt = world.nanoTime();
+                proposedAt = world.nanoTime();
                 world.at(world.soon(10), AdversarialGroup.this::commitNext);
             }
         }
@@ -280,8 +283,8 @@ final class AdversarialGroup {
         @Override
         public void tellCommitted(String follower) {
             if (members.containsKey(follower)) {
- world.at(world.soon(3), () -> inform(members.get(follower)));
-}
+                world.at(world.soon(3), () -> inform(members.get(follower)));
+            }
         }
 
         @Override

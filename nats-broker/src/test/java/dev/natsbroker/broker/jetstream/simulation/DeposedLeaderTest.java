@@ -45,12 +45,14 @@ class DeposedLeaderTest {
     private void createConsumer(String more) {
         client.insist(
                 "CONSUMER.CREATE.s.c",
-                "{'stream_name':'s','config':{'durable_name':'c','ack_policy':'explicit','ack_wait':3600000000000" + more + "}}",
+                "{'stream_name':'s','config':{'durable_name':'c','ack_policy':'explicit','ack_wait':3600000000000"
+                        + more + "}}",
                 any -> true);
     }
 
     private String pull() {
-        List<Heard> answers = client.gather("$JS.API.CONSUMER.MSG.NEXT.s.c", "1", answer -> !answer.reply().isEmpty());
+        List<Heard> answers = client.gather(
+                "$JS.API.CONSUMER.MSG.NEXT.s.c", "1", answer -> !answer.reply().isEmpty());
         return answers.get(answers.size() - 1).payload();
     }
 
@@ -68,7 +70,9 @@ class DeposedLeaderTest {
         assertThat(pull()).isEqualTo("message-2;");
         group.fill("s", messages + 1, messages + 1, 0);
         world.runFor(Duration.ofSeconds(10));
-        assertThat(world.servers.values()).extracting(SimulatedServer::storedBytes).containsOnly(group.info("s").at("/state/bytes").asLong());
+        assertThat(world.servers.values())
+                .extracting(SimulatedServer::storedBytes)
+                .containsOnly(group.info("s").at("/state/bytes").asLong());
         assertThat(world.faults).isEmpty();
     }
 
@@ -76,8 +80,15 @@ class DeposedLeaderTest {
     void shouldDeliverToSubscribersAgain() {
         List<Heard> pushed = new ArrayList<>();
         String inbox = client.inbox("", pushed::add);
-        world.servers.values().forEach(server -> server.account.interest().add(new Subscription(
-                (message, subscription, batch) -> true, inbox.getBytes(StandardCharsets.UTF_8), null, new byte[] {'2'})));
+        world.servers
+                .values()
+                .forEach(server -> server.account
+                        .interest()
+                        .add(new Subscription(
+                                (message, subscription, batch) -> true,
+                                inbox.getBytes(StandardCharsets.UTF_8),
+                                null,
+                                new byte[] {'2'})));
         createConsumer(",'deliver_subject':'" + inbox + "'");
         group.fill("s", 1, 1, 0);
         int next = deposeAndLeadAgain() + 1;
@@ -156,15 +167,18 @@ class DeposedLeaderTest {
         for (int i = 1; i <= 2; i++) {
             int count = i;
             client.publish("s", client.inbox("", acks::add), "slow");
-            assertThat(world.runUntil(Duration.ofSeconds(20), () -> acks.size() == count)).isTrue();
+            assertThat(world.runUntil(Duration.ofSeconds(20), () -> acks.size() == count))
+                    .isTrue();
         }
         world.runFor(AdversarialGroup.LEASE.plusMillis(10));
         List<Heard> delivered = new ArrayList<>();
 
         client.publish("$JS.API.CONSUMER.MSG.NEXT.s.c", client.inbox("", delivered::add), "1");
 
-        assertThat(world.runUntil(Duration.ofSeconds(3), () -> !delivered.isEmpty())).isFalse();
-        assertThat(world.runUntil(Duration.ofSeconds(10), () -> !delivered.isEmpty())).isTrue();
+        assertThat(world.runUntil(Duration.ofSeconds(3), () -> !delivered.isEmpty()))
+                .isFalse();
+        assertThat(world.runUntil(Duration.ofSeconds(10), () -> !delivered.isEmpty()))
+                .isTrue();
         assertThat(delivered).extracting(Heard::payload).containsExactly("slow");
     }
 }

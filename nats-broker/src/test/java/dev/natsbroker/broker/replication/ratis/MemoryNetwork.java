@@ -4,9 +4,12 @@ import dev.natsbroker.broker.replication.Parts;
 import dev.natsbroker.broker.replication.PeerNetwork;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The network of a test: delivers at once, on the sender's thread, unless the way is cut. */
@@ -14,6 +17,7 @@ final class MemoryNetwork {
     private record Listening(PeerNetwork end, String server, String topic, PeerNetwork.Receiver receiver) {}
 
     private final List<Listening> listening = new CopyOnWriteArrayList<>();
+    private final Map<String, Consumer<byte[]>> overheard = new ConcurrentHashMap<>();
     private volatile BiPredicate<String, String> loses = (from, to) -> false;
 
     void lose(BiPredicate<String, String> fromTo) {
@@ -25,6 +29,11 @@ final class MemoryNetwork {
         lose((from, to) -> island.contains(from) != island.contains(to));
     }
 
+    /** Shows what a server sends to single others, also if it is lost. */
+    void overhear(String server, Consumer<byte[]> messages) {
+        overheard.put(server, messages);
+    }
+
     void heal() {
         isolate();
     }
@@ -33,7 +42,9 @@ final class MemoryNetwork {
         return new PeerNetwork() {
             @Override
             public void send(String server, String topic, List<ByteBuffer> parts) {
-                deliver(server::equals, topic, Parts.join(parts));
+                byte[] message = Parts.join(parts);
+                overheard.getOrDefault(name, unheard -> {}).accept(message);
+                deliver(server::equals, topic, message);
             }
 
             @Override

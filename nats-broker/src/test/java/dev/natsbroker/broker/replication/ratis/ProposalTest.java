@@ -46,7 +46,8 @@ class ProposalTest {
         while (!proposal.isAppended()) {
             assertThat(write(proposal)).isTrue();
         }
-        CommittedBlocks read = Blocks.read((from, to, bytesMax) -> List.of(log.get((int) from)), LogMark.START, log.size() - 1, Integer.MAX_VALUE);
+        CommittedBlocks read = Blocks.read(
+                (from, to, bytesMax) -> List.of(log.get((int) from)), LogMark.START, log.size() - 1, Integer.MAX_VALUE);
         assertThat(read.blocks()).containsExactly(ByteBuffer.wrap(block));
     }
 }

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -214,6 +215,83 @@ class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
 
         group.await("the end of its term", () -> !leader.leads());
         assertThat(empty.log.status().stored().last()).isEqualTo(LogMark.START);
+    }
+
+    @Test
+    void shouldGoBackToPreVotesWhenAnElectionWithoutThemGetsNoReplies() {
+        group = new TestGroup(directory, 3, 1);
+        TestMember first = group.member(0);
+        AtomicBoolean hasAskedForPreVote = new AtomicBoolean();
+        group.network.overhear(first.name, message -> hasAskedForPreVote.compareAndSet(false, isPreVote(message)));
+
+        group.await("a pre-vote after the election that it has begun at once", hasAskedForPreVote::get);
+
+        assertThat(first.leads()).isFalse();
+    }
+
+    private static boolean isPreVote(byte[] message) {
+        Packet packet = Packet.read(message);
+        try {
+            return packet.kind() == Packet.Kind.VOTE
+                    && RequestVoteRequestProto.parseFrom(packet.body()).getPreVote();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void shouldPassTheLeadershipOnWhenItsDiskHangsBeforeItsFirstCommit() {
+        found(3);
+        TestMember hanging = group.member((group.members.indexOf(group.leader()) + 1) % 3);
+        CompletableFuture<Void> diskAnswers = new CompletableFuture<>();
+        AtomicBoolean hangs = new AtomicBoolean();
+        hanging.disk.observe(() -> {
+            if (hanging.name.equals(hanging.log.status().leader())) {
+                hangs.set(true);
+                diskAnswers.join();
+            }
+        });
+
+        try {
+            group.await("its election", () -> {
+                group.members.stream().filter(TestMember::leads).forEach(leader -> leader.log.handOver(hanging.name));
+                return hangs.get();
+            });
+            group.commit("last");
+        } finally {
+            diskAnswers.complete(null);
+        }
+
+        group.awaitEverywhere("first", "last");
+    }
+
+    @Test
+    void shouldElectALeaderAfterACrashInTheRemovalOfOneOfTwo() {
+        found(2);
+        TestMember leader = group.leader();
+        TestMember other = group.member(1 - group.members.indexOf(leader));
+        SimulatedDisk disk = leader.disk;
+        CompletableFuture<Void> crashed = new CompletableFuture<>();
+        disk.observe(() -> {
+            disk.image(true);
+            crashed.join();
+        });
+        try {
+            leader.log.members(Set.of(leader.name), Set.of(other.name));
+            group.await("the end of its term", () -> !leader.leads());
+            group.isolate(leader.name);
+            leader.leaveInvariants();
+        } finally {
+            crashed.complete(null);
+        }
+        leader.log.close();
+
+        leader.disk = disk.image(true);
+        group.reopen(leader);
+        group.heal();
+
+        group.commit("last");
+        group.awaitEverywhere("first", "last");
     }
 
     @Test

@@ -119,7 +119,9 @@ class RatisFaultsTest implements PeerRpc.Sender {
                         "ServerState.truncate",
                         "RaftServerImpl.submitUpdateCommitEvent",
                         "RaftServerImpl.startAsPeer",
-                        "RaftServerImpl.role", "RoleInfo.followerState", "FollowerState.lastRpcTime");
+                        "RaftServerImpl.role",
+                        "RoleInfo.followerState",
+                        "FollowerState.lastRpcTime");
     }
 
     @Test

@@ -31,7 +31,6 @@ public final class CommitQueue {
         }
     }
 
-
     /** Is notified when an entry is durable. */
     interface Waiting {
         /**
@@ -212,7 +211,6 @@ public final class CommitQueue {
             repliesEnd = 0;
         }
     }
-
 
     /**
      * The log has failed: what is not durable yet is lost, and so is everything that follows. Those who wait for it, now or later, are refused

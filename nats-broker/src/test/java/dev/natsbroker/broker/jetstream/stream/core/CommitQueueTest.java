@@ -177,7 +177,6 @@ class CommitQueueTest {
         assertThat(lost).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("lost");
     }
 
-
     @Test
     void shouldKeepEveryReplyWhileItGrowsAndShrinks() {
         // given
