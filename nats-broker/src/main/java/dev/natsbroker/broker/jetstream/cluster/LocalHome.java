@@ -45,6 +45,11 @@ final class LocalHome extends Home {
     }
 
     @Override
+    CompletableFuture<Boolean> awaitFence(long revision) {
+        return CompletableFuture.completedFuture(true);
+    }
+
+    @Override
     <T> CompletableFuture<T> act(long revision, Supplier<CompletableFuture<T>> work) {
         return work.get();
     }

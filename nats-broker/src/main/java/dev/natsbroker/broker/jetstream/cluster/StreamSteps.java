@@ -106,13 +106,24 @@ final class StreamSteps {
         }
         if (entry == null) {
             // An older stream of this name may still run in another home.
-            return account.find(stream.config().name()) == null ? start(held, account, stream) : Attempts.unavailable();
+            return account.find(stream.config().name()) == null ? startOnceFenced(held, account, stream) : Attempts.unavailable();
         }
         if (entry.config().inForce().equals(stream.config().inForce())) {
             return null;
         }
         return cluster.onControl(held.home().act(catalog.revision(), () -> CompletableFuture.completedFuture(entry)))
                 .thenCompose(fenced -> account.change(entry, stream.config()));
+    }
+
+    /** A leader that does not know yet that it is deposed may have only the beginning of a stream whose move its successor has ended. */
+    private CompletableFuture<?> startOnceFenced(Homes.Held held, JetStreamAccount account, StreamRecord stream) {
+        return cluster.onControl(held.home().awaitFence(catalog.revision())).thenCompose(fenced -> {
+            boolean isStillWanted = stream.equals(catalog.find(stream.key()))
+                    && cluster.engine().account(stream.account()) == account
+                    && held.equals(homes.find(stream.key(), stream.site()))
+                    && account.find(stream.config().name()) == null;
+            return isStillWanted ? start(held, account, stream) : CompletableFuture.completedFuture(null);
+        });
     }
 
     private CompletableFuture<?> start(Homes.Held held, JetStreamAccount account, StreamRecord stream) {

@@ -106,6 +106,7 @@ final class AdversarialGroup {
         return member.isEligible
                 && !member.believesItLeads
                 && voters.contains(member.server.name)
+ && !unadmitted.contains(member.server.name)
                 && member.stored.last == last()
                 && hasQuorum(member);
     }
@@ -159,10 +160,11 @@ final class AdversarialGroup {
     }
 
     void endTerm() {
-        endTerm(world.random.nextInt(4) == 0);
+        endTerm(world.random.nextInt(4) == 0 ? Duration.ofNanos(world.random.nextLong(2_000_000_000L)) : Duration.ZERO);
     }
 
-    private void endTerm(boolean tellsLate) {
+    /** The leader hears of it so much later. */
+    void endTerm(Duration unnoticed) {
         Member old = leader;
         if (old == null) {
             return;
@@ -176,7 +178,7 @@ final class AdversarialGroup {
         holders.forEach(member -> member.stored.last = last());
         proposed.clear();
         leader = null;
-        world.at(world.nanoTime() + (tellsLate ? world.random.nextLong(2_000_000_000L) : 0), old::depose);
+        world.at(world.nanoTime() + unnoticed.toNanos(), old::depose);
     }
 
     private void commitNext() {
@@ -305,7 +307,7 @@ final class AdversarialGroup {
             CompletableFuture<Void> done = new CompletableFuture<>();
             world.at(world.soon(20), () -> {
                 if (leader == this && mayLead(members.get(name)) && world.random.nextInt(8) > 0) {
-                    endTerm(false);
+                    endTerm(Duration.ZERO);
                     elect(members.get(name));
                     done.complete(null);
                 } else {
@@ -352,7 +354,7 @@ final class AdversarialGroup {
         public void close() {
             isClosed = true;
             if (leader == this) {
-                endTerm(false);
+                endTerm(Duration.ZERO);
             }
             depose();
         }

@@ -1,0 +1,44 @@
+package dev.natsbroker.broker.jetstream.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.broker.jetstream.simulation.SimulatedClient.Heard;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A leader that does not know yet that it is deposed still hears what the meta group decides. */
+class StaleLeaderTest {
+
+    private final ClusterSimulation cluster = new ClusterSimulation(1, List.of(4)).found();
+    private final World world = cluster.world;
+    private final SimulatedClient client = cluster.client;
+
+    private List<Path> streamFiles() {
+        return world.servers.values().stream().flatMap(server -> server.disk.files(file -> file.endsWith("stream.meta")).stream()).toList();
+    }
+
+    @Test
+    void shouldNotServeTheBeginningOfAStreamWhoseMoveItsSuccessorHasEnded() {
+        client.insist("STREAM.CREATE.s", "{'name':'s','num_replicas':3}", any -> true);
+        client.gather("s", "kept", ack -> ack.json().has("seq"));
+        world.runFor(Duration.ofSeconds(2));
+        List<Path> before = streamFiles();
+        client.order("STREAM.UPDATE.s", "{'name':'s','num_replicas':4}");
+        assertThat(world.runUntil(Duration.ofSeconds(10), () -> !before.containsAll(streamFiles()))).isTrue();
+        Path target = streamFiles().stream().filter(file -> !before.contains(file)).findAny().orElseThrow();
+        String group = target.getName(target.getNameCount() - 4).toString(); // GROUP/data/COPY/stream.meta
+
+        cluster.logOf(group).endTerm(Duration.ofSeconds(30));
+
+        world.runFor(Duration.ofSeconds(15));
+        List<Heard> answers = new ArrayList<>();
+        client.ask("$JS.API.STREAM.MSG.GET.s", List.of(), "{'seq':1}", answers::add);
+        client.ask("s", List.of(), "next", answers::add);
+        world.runFor(Duration.ofSeconds(2));
+        assertThat(world.servers.values()).filteredOn(server -> server.listensTo("s")).hasSize(1);
+        assertThat(answers).hasSize(2).noneMatch(answer -> answer.json().has("error"));
+    }
+}
