@@ -157,11 +157,9 @@
         <configuration>
           <!-- Beside this module's jar: the package disk was released as a part of it. -->
           <newVersions>
-            <newVersion>
-              <file>
-                <path>${project.basedir}/../nats-broker-spi/target/nats-broker-spi-${project.version}.jar</path>
-              </file>
-            </newVersion>
+            <file implementation="japicmp.maven.ConfigurationFile">
+              <path>${project.basedir}/../nats-broker-spi/target/nats-broker-spi-${project.version}.jar</path>
+            </file>
           </newVersions>
           <parameter>
             <!-- The packages and types that @API does not call internal; PublicApiTest compares. A package does not include those below it. -->

@@ -106,7 +106,9 @@ final class StreamSteps {
         }
         if (entry == null) {
             // An older stream of this name may still run in another home.
-            return account.find(stream.config().name()) == null ? startOnceFenced(held, account, stream) : Attempts.unavailable();
+            return account.find(stream.config().name()) == null
+                    ? startOnceFenced(held, account, stream)
+                    : Attempts.unavailable();
         }
         if (entry.config().inForce().equals(stream.config().inForce())) {
             return null;

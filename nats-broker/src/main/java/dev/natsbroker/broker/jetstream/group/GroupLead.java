@@ -56,7 +56,7 @@ public final class GroupLead {
                     }
                     if (revision > stores.fence()) {
                         stores.fence(revision);
- fencePosition = stores.log().position();
+                        fencePosition = stores.log().position();
                     }
                     return work.get();
                 })

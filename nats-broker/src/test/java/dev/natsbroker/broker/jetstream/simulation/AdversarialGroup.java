@@ -106,7 +106,7 @@ final class AdversarialGroup {
         return member.isEligible
                 && !member.believesItLeads
                 && voters.contains(member.server.name)
- && !unadmitted.contains(member.server.name)
+                && !unadmitted.contains(member.server.name)
                 && member.stored.last == last()
                 && hasQuorum(member);
     }

@@ -135,12 +135,16 @@ final class ClusterSimulation {
         }
     }
 
-    /** One that continues another group has founders without stores, who do not vote. */
     /** The log of the group with this id. */
     AdversarialGroup logOf(String id) {
-        return groups.entrySet().stream().filter(group -> group.getKey().endsWith("-" + id)).findAny().orElseThrow().getValue();
+        return groups.entrySet().stream()
+                .filter(group -> group.getKey().endsWith("-" + id))
+                .findAny()
+                .orElseThrow()
+                .getValue();
     }
 
+    /** One that continues another group has founders without stores, who do not vote. */
     private AdversarialGroup groupOf(Consensus.Membership membership) {
         return groups.computeIfAbsent(
                 membership.group(),

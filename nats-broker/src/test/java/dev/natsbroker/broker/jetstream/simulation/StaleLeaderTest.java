@@ -17,7 +17,9 @@ class StaleLeaderTest {
     private final SimulatedClient client = cluster.client;
 
     private List<Path> streamFiles() {
-        return world.servers.values().stream().flatMap(server -> server.disk.files(file -> file.endsWith("stream.meta")).stream()).toList();
+        return world.servers.values().stream()
+                .flatMap(server -> server.disk.files(file -> file.endsWith("stream.meta")).stream())
+                .toList();
     }
 
     @Test
@@ -27,8 +29,12 @@ class StaleLeaderTest {
         world.runFor(Duration.ofSeconds(2));
         List<Path> before = streamFiles();
         client.order("STREAM.UPDATE.s", "{'name':'s','num_replicas':4}");
-        assertThat(world.runUntil(Duration.ofSeconds(10), () -> !before.containsAll(streamFiles()))).isTrue();
-        Path target = streamFiles().stream().filter(file -> !before.contains(file)).findAny().orElseThrow();
+        assertThat(world.runUntil(Duration.ofSeconds(10), () -> !before.containsAll(streamFiles())))
+                .isTrue();
+        Path target = streamFiles().stream()
+                .filter(file -> !before.contains(file))
+                .findAny()
+                .orElseThrow();
         String group = target.getName(target.getNameCount() - 4).toString(); // GROUP/data/COPY/stream.meta
 
         cluster.logOf(group).endTerm(Duration.ofSeconds(30));
@@ -38,7 +44,9 @@ class StaleLeaderTest {
         client.ask("$JS.API.STREAM.MSG.GET.s", List.of(), "{'seq':1}", answers::add);
         client.ask("s", List.of(), "next", answers::add);
         world.runFor(Duration.ofSeconds(2));
-        assertThat(world.servers.values()).filteredOn(server -> server.listensTo("s")).hasSize(1);
+        assertThat(world.servers.values())
+                .filteredOn(server -> server.listensTo("s"))
+                .hasSize(1);
         assertThat(answers).hasSize(2).noneMatch(answer -> answer.json().has("error"));
     }
 }
