@@ -122,7 +122,8 @@ final class StoreRecovery {
             contents = scan(segment, entry, SegmentScan.read(disk, core.segments.path(segment), segment.written));
         }
         losses.note(segment);
-        segment.awaitsCheckpoint = entry.indexed() && !segment.indexed && segment.damaged;
+        segment.awaitsCheckpoint =
+                core.context.log().hasReplicas() && entry.indexed() && !segment.indexed && segment.damaged;
         losses.leaveOutKnown(segment, contents);
         contents.count(segment, loader);
         core.messages += segment.messages;
