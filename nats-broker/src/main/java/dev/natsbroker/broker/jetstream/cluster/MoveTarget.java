@@ -105,18 +105,23 @@ final class MoveTarget {
 
         CompletableFuture<Void> run() {
             return write(copy -> copy.store().lastSequence() + 1)
-                    .thenCompose(from -> pages(
-                            MoveSource.MESSAGES,
-                            from,
-                            (page, copy) -> MessagePage.apply(page, copy.store())
-                                    ? 0
-                                    : copy.store().lastSequence() + 1))
+                    .thenCompose(from -> messages(fetch(MoveSource.MESSAGES, from)))
                     .thenCompose(done -> pages(MoveSource.GAPS, 0, (page, copy) -> page.apply(copy.store())))
                     .thenCompose(done -> stage.frozenAt() == 0 ? CompletableFuture.completedFuture(true) : lastPage())
                     .thenCompose(done -> cluster.askMetaLeader(ADVANCE, stage))
                     .thenCompose(revision -> cluster.attempts()
                             .await(PATIENCE, () -> cluster.catalog().revision() >= revision))
                     .thenAccept(isKnown -> {});
+        }
+
+        /** The next page travels while one is committed here. */
+        private CompletableFuture<Boolean> messages(CompletableFuture<byte[]> asked) {
+            return asked.thenCompose(page -> {
+                long next = MessagePage.nextSequence(page);
+                CompletableFuture<byte[]> following = next == 0 ? null : fetch(MoveSource.MESSAGES, next);
+                CompletableFuture<Boolean> written = write(copy -> MessagePage.apply(page, copy.store()));
+                return following == null ? written : written.thenCompose(isLast -> messages(following));
+            });
         }
 
         private CompletableFuture<Boolean> lastPage() {
@@ -129,18 +134,22 @@ final class MoveTarget {
         /** @param apply returns where the next page begins, 0 after the last one */
         private <P> CompletableFuture<Boolean> pages(
                 Call<MoveSource.PageRequest, P> call, long from, BiFunction<P, StreamCopy, Long> apply) {
-            return cluster.attempts()
-                    .repeat(
-                            PATIENCE,
-                            () -> cluster.ask(
-                                    source.leaderIn(cluster.roster()), call, new MoveSource.PageRequest(stage, from)))
+            return fetch(call, from)
                     .thenCompose(page -> write(copy -> apply.apply(page, copy)))
                     .thenCompose(
                             next -> next == 0 ? CompletableFuture.completedFuture(true) : pages(call, next, apply));
         }
 
+        private <P> CompletableFuture<P> fetch(Call<MoveSource.PageRequest, P> call, long from) {
+            return cluster.attempts()
+                    .repeat(
+                            PATIENCE,
+                            () -> cluster.ask(
+                                    source.leaderIn(cluster.roster()), call, new MoveSource.PageRequest(stage, from)));
+        }
+
         /** An earlier leader's pass may have ended the move meanwhile: then the stream runs here, and must not be touched. */
-        private CompletableFuture<Long> write(Function<StreamCopy, Long> change) {
+        private <T> CompletableFuture<T> write(Function<StreamCopy, T> change) {
             long revision = cluster.catalog().revision();
             if (!stage.equals(MoveDecisions.Stage.of(cluster.catalog().find(stage.key())))
                     || !target.home().accepts(revision)) {

@@ -22,6 +22,7 @@ public final class MessagePage {
     private static final int BYTES = 512 << 10;
     private static final int IDS_MAX = 8 << 10;
     private static final int FIELDS_BYTES = 64;
+    private static final int TAIL_BYTES = 3 * Long.BYTES;
 
     private ByteBuffer page = ByteBuffer.allocate(4 << 10);
 
@@ -74,6 +75,13 @@ public final class MessagePage {
             page = ByteBuffer.allocate(2 * page.capacity() + bytes).put(page.flip());
         }
         return page;
+    }
+
+    /** Where the page after this one begins; 0 if this one reaches the end of its store. */
+    public static long nextSequence(byte[] bytes) {
+        ByteBuffer tail = ByteBuffer.wrap(bytes).position(bytes.length - TAIL_BYTES);
+        long end = tail.getLong();
+        return end == tail.getLong() ? 0 : end + 1;
     }
 
     /** Appends a page that begins after the store's last sequence; returns whether it has reached the end of the other store. */
