@@ -257,10 +257,18 @@ public final class Replica {
         return context.read(lane, files::takeDamageMark)
                 .thenCompose(isMarked -> {
                     scrubs |= isMarked;
-                    return context.read(lane, files::revert);
+                    return context.read(lane, this::revert);
                 })
                 .thenCompose(
                         manifest -> state.load(files.data(), manifest, scrubs).thenRun(() -> loaded(manifest)));
+    }
+
+    /** Called in the background. */
+    private Manifest revert() throws IOException {
+        if (files.mendManifest()) {
+            context.log().warn(logPrefix(group) + "has restored its manifest from a copy; check this server's disk");
+        }
+        return files.revert();
     }
 
     private void loaded(Manifest manifest) {

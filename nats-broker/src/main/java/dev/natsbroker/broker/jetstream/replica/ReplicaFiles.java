@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   log/             the replicated log and the votes
- *   data/manifest    the last checkpoint
+ *   data/manifest    the last checkpoint, see {@link ManifestFile}
  *   data/FOLDER/…    what it names
  *   data/damaged     version 0.2.0 has found damage, and has not repaired it
  *   data/waiting/    see {@link ImportedFolders}
@@ -23,10 +23,6 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 record ReplicaFiles(Disk disk, Path root) {
-
-    private static final String MANIFEST = "manifest";
-
-    private record Marked(LogMark mark) {}
 
     Path log() {
         return root.resolve("log");
@@ -44,7 +40,7 @@ record ReplicaFiles(Disk disk, Path root) {
         return data().resolve("damaged");
     }
 
-    /** The last checkpoint; null if its manifest is damaged or missing. A new replica gets an empty one. */
+    /** The last checkpoint; null if its manifest and the copy of that are damaged or missing. A new replica gets an empty one. */
     @Nullable
     Manifest manifest() throws IOException {
         Manifest found = manifestIn(data()).read();
@@ -58,9 +54,9 @@ record ReplicaFiles(Disk disk, Path root) {
 
     /** Where the last checkpoint stands, without the work of decoding the state in its manifest. */
     LogMark mark() throws IOException {
-        Marked found = new RecordFile<>(disk, data().resolve(MANIFEST), Marked.class).read();
+        LogMark found = manifestIn(data()).mark();
         return found != null
-                ? found.mark()
+                ? found
                 : Objects.requireNonNullElse(manifest(), Manifest.EMPTY).mark();
     }
 
@@ -68,15 +64,20 @@ record ReplicaFiles(Disk disk, Path root) {
         manifestIn(data()).write(manifest);
     }
 
-    private RecordFile<Manifest> manifestIn(Path folder) {
-        return new RecordFile<>(disk, folder.resolve(MANIFEST), Manifest.class);
+    /** See {@link ManifestFile#mend}. */
+    boolean mendManifest() throws IOException {
+        return manifestIn(data()).mend();
+    }
+
+    private ManifestFile manifestIn(Path folder) {
+        return new ManifestFile(disk, folder);
     }
 
     /** Goes back to the last checkpoint: the log makes later folders again if they were committed. */
     Manifest revert() throws IOException {
         Manifest manifest = manifest();
         if (manifest == null) {
-            throw new DamagedReplicaException(data().resolve(MANIFEST) + " is missing or damaged");
+            throw new DamagedReplicaException(manifestIn(data()).original() + " is missing or damaged");
         }
         Folders.remove(disk, incoming());
         disk.syncDirectory(data()); // after a kill, a loss of power could still bring back the manifest before this one

@@ -42,10 +42,10 @@ record Damage(World world, SimulatedDisk disk) {
         }
     }
 
-    /** Changes a bit in each file with such an ending; returns how many there are. */
+    /** Changes a bit in each file whose ending matches this expression; returns how many there are. */
     int toAll(String ending) {
         List<Path> files =
-                disk.files(file -> isOfReplica(file) && file.toString().endsWith(ending));
+                disk.files(file -> isOfReplica(file) && file.toString().matches(".*" + ending));
         files.forEach(disk::flipRandomBit);
         return files.size();
     }

@@ -151,8 +151,28 @@ class RepairTest {
         assertThat(world.story).noneMatch(line -> line.contains("no replica has"));
     }
 
+    @Test
+    void shouldKeepTheOnlyIntactMessageOfAReplicaWhoseManifestIsDamaged() {
+        create("s");
+        stop("S3");
+        publish("s", 100);
+        world.runFor(SETTLING);
+        publish("s", 5);
+        world.runFor(Duration.ofSeconds(1));
+        world.servers.get("S2").kill();
+        stop("S1");
+        damage("S1", number -> number == 103);
+        assertThat(new Damage(world, disk("S2")).toAll("manifest")).isPositive();
+
+        List.of("S1", "S2", "S3").forEach(this::start);
+
+        List.of("S1", "S2", "S3")
+                .forEach(server -> assertThat(sequencesAt(server, "s")).hasSize(105));
+        assertThat(world.story).anyMatch(line -> line.contains("has restored its manifest from a copy"));
+    }
+
     @ParameterizedTest
-    @CsvSource({".state,.ids,checkpoint", "manifest,.meta,.state", "checkpoint,checkpoint,checkpoint", ".idx,.meta,.ids"
+    @CsvSource({".state,.ids,checkpoint", "manifest,.meta,.state", "manifest(.copy)?,.meta,.state", "manifest,manifest,manifest", "checkpoint,checkpoint,checkpoint", ".idx,.meta,.ids"
     })
     void shouldMendDifferentFilesOnAllServers(String first, String second, String third) {
         create("s");
