@@ -98,7 +98,7 @@ final class CheckpointCapture {
             core.writer.noteLast();
             return;
         }
-        if (newest.length <= EMPTY_MAX) {
+        if (newest.length <= EMPTY_MAX || newest.first > core.last) { // the fresh one needs another name
             return;
         }
         if (newest.messages == 0 || isMostlyDead(newest) && full) {

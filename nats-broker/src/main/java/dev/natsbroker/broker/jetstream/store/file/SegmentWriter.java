@@ -5,6 +5,7 @@ import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -194,7 +195,11 @@ final class SegmentWriter {
         }
     }
 
+    /** One that begins at this sequence holds only lists of deletions. However long it is, a successor would have its name. */
     private boolean isAtEnd(Segment newest, long sequence, long lengthMax) {
+        if (newest.first == sequence) {
+            return false;
+        }
         return newest.sealed
                 || newest.length >= core.context.options().segmentBytes()
                 || newest.length + lengthMax > Integer.MAX_VALUE - (1 << 20)
@@ -211,12 +216,26 @@ final class SegmentWriter {
             sealed.listed = listed;
             core.segments.sealed(sealed);
         }
+        begin(firstSequence, 0);
+    }
+
+    /** Replaces the newest segment, which has no messages and cannot be continued, by its next generation. No checkpoint may run. */
+    void replaceEmpty(Segment newest) {
+        listed.forEach(deletes::add);
+        core.segments.removeAll(List.of(newest));
+        begin(newest.first, newest.generation + 1);
+        noteLast();
+        appendDeletes();
+        core.dirty = true;
+    }
+
+    private void begin(long firstSequence, int generation) {
         listed = new SequenceRanges();
-        Segment segment = new Segment(firstSequence, 0);
+        Segment segment = new Segment(firstSequence, generation);
         segment.index = new SegmentIndex(64, 4);
         core.tail.startAt(0, 0);
         core.tail.ensure(SegmentHeader.SIZE);
-        new SegmentHeader(core.asset, firstSequence, 0, 0).put(core.tail.buffer, 0);
+        new SegmentHeader(core.asset, firstSequence, generation, 0).put(core.tail.buffer, 0);
         core.tail.length = SegmentHeader.SIZE;
         segment.length = SegmentHeader.SIZE;
         core.segments.add(segment);

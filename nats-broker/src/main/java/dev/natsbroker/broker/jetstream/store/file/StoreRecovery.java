@@ -271,7 +271,10 @@ final class StoreRecovery {
                 core.segments.file(newest).truncate(newest.written);
             }
         }
-        if (!orphaned.isEmpty() && newest != null) {
+        if (newest != null && newest.sealed && newest.first > core.last) {
+            core.writer.replaceEmpty(newest);
+            orphaned.forEach(core.writer::deleted);
+        } else if (!orphaned.isEmpty() && newest != null) {
             if (newest.sealed) {
                 core.writer.roll(core.last + 1);
                 core.writer.noteLast();
