@@ -99,6 +99,7 @@ final class Compaction {
         final byte[] output;
         int length = SegmentHeader.SIZE;
         boolean sawDamage;
+        private long lastIntact;
         private final RecordCodec codec = new RecordCodec();
 
         Writer(byte[] output) {
@@ -108,7 +109,10 @@ final class Compaction {
 
         @Override
         public void message(byte[] bytes, int at, int offset) {
-            long entry = RecordCodec.sequence(bytes, at) - segment.first;
+            lastIntact = RecordCodec.sequence(bytes, at);
+            // A damaged record that claims this sequence, or a later one, is damaged in that number.
+            damaged.removeIf(claimed -> claimed >= lastIntact);
+            long entry = lastIntact - segment.first;
             if (entry >= 0 && entry < Segments.SPAN_MAX && !deleted.isSet((int) entry)) {
                 int size = RecordCodec.length(bytes, at);
                 System.arraycopy(bytes, at, output, length, size);
@@ -155,7 +159,7 @@ final class Compaction {
         @Override
         public void damaged(int offset, int bytes, long sequence) {
             sawDamage = true;
-            if (sequence > 0) {
+            if (sequence > lastIntact) {
                 damaged.add(sequence);
             }
         }

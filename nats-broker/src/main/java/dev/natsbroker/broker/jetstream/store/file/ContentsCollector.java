@@ -8,13 +8,20 @@ import java.util.List;
 final class ContentsCollector implements SegmentScan.Visitor {
     /**
      * A place that could not be read, with the sequences that may have been there, {@code to} inclusive; {@code torn} if it is erased in part.
+     *
+     * @param claimed the sequence in its header if it has the shape of one message, else -1; the damage may be in that very number
      */
-    record Damage(int offset, int bytes, long from, long to, boolean torn, boolean isOneMessage) {
+    record Damage(int offset, int bytes, long from, long to, long claimed, boolean torn) {
         private static final long UNKNOWN = Long.MAX_VALUE;
 
         /** The same up to the message that follows, or to the last that the segment is known to have had. */
         Damage upTo(long sequence) {
-            return to == UNKNOWN ? new Damage(offset, bytes, from, sequence, torn, false) : this;
+            return to == UNKNOWN ? new Damage(offset, bytes, from, sequence, claimed, torn) : this;
+        }
+
+        /** Whether it was one message, and the sequence that it claims fits between its neighbours. */
+        boolean isOneMessage() {
+            return claimed >= from && claimed <= to;
         }
     }
 
@@ -40,7 +47,7 @@ final class ContentsCollector implements SegmentScan.Visitor {
     public void message(byte[] bytes, int at, int offset) {
         long sequence = RecordCodec.sequence(bytes, at);
         if (sequence <= last || sequence - first >= Segments.SPAN_MAX) {
-            damage.add(new Damage(offset, RecordCodec.length(bytes, at), 0, -1, false, false));
+            damage.add(new Damage(offset, RecordCodec.length(bytes, at), 0, -1, -1, false));
             return;
         }
         damage.replaceAll(each -> each.upTo(sequence - 1));
@@ -91,17 +98,17 @@ final class ContentsCollector implements SegmentScan.Visitor {
     }
 
     private void damaged(int offset, int bytes, long sequence, boolean torn) {
-        boolean fits = sequence > last && sequence - first < Segments.SPAN_MAX;
-        damage.add(new Damage(offset, bytes, fits ? sequence : last + 1, fits ? sequence : Damage.UNKNOWN, torn, fits));
+        long claimed = sequence - first < Segments.SPAN_MAX ? sequence : -1;
+        damage.add(new Damage(offset, bytes, last + 1, Damage.UNKNOWN, claimed, torn));
     }
 
     /**
      * What was damaged.
      *
-     * @param end the last sequence that the segment is known to have had
+     * @param end the last sequence that the segment is known to have had; less than its first if none is known
      */
     List<Damage> damage(long end) {
-        damage.replaceAll(each -> each.upTo(Math.max(end, last)));
+        damage.replaceAll(each -> each.upTo(Math.max(end < first ? each.claimed : end, last)));
         return damage;
     }
 

@@ -43,15 +43,17 @@ final class SegmentLosses {
         Path path = core.segments.path(segment);
         List<Integer> torn = new ArrayList<>();
         for (ContentsCollector.Damage damage : damages) {
-            if (damage.torn() && isDeleted(segment, damage.from())) {
+            if (damage.torn() && damage.isOneMessage() && isDeleted(segment, damage.claimed())) {
                 torn.add(damage.offset());
             } else {
                 segment.damaged = true;
                 doubtDeletionsUnless(damage.isOneMessage());
+                // A replica asks the others for all that may have been there.
+                boolean trustsClaim = damage.isOneMessage() && !core.context.log().hasReplicas();
                 tell(
                         segment,
-                        damage.from(),
-                        damage.to(),
+                        trustsClaim ? damage.claimed() : damage.from(),
+                        trustsClaim ? damage.claimed() : damage.to(),
                         damage.bytes(),
                         "Damaged: " + damage.bytes() + " bytes at " + damage.offset() + " of " + path);
             }

@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -116,6 +118,31 @@ class FileStoreCrashTest {
         assertThat(store.messages()).isEqualTo(59);
         append(store, "s", "more");
         assertThat(store.lastSequence()).isEqualTo(61);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 14})
+    void shouldNameTheLostMessageWhenItsSequenceIsDamaged(int bit) throws IOException {
+        FileStoreRig rig = filled(60);
+        rig.disk.flipBit(segment(rig, 0), SegmentHeader.SIZE + 16 + bit / 8, bit % 8);
+        rig.disk.delete(new StreamFiles(FileStoreRig.DIRECTORY).index(1, 0));
+
+        FileStreamStore store = rig.load();
+
+        assertThat(store.damage().sequences()).containsExactly(1L);
+        assertThat(store.messages()).isEqualTo(59);
+    }
+
+    @Test
+    void shouldKeepTheMessageThatADamagedSequenceNamesWhenItCompacts() {
+        FileStoreRig rig = filled(60);
+        rig.disk.flipBit(segment(rig, 0), SegmentHeader.SIZE + 16, 1);
+        FileStreamStore store = rig.load();
+
+        LongStream.rangeClosed(4, 59).forEach(sequence -> store.remove(sequence, false));
+        IntStream.range(0, 5).forEach(i -> rig.checkpoint(store));
+
+        assertThat(text(store, 3)).isEqualTo("payload-3");
     }
 
     @Test
