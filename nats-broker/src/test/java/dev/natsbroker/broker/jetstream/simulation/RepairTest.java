@@ -172,7 +172,13 @@ class RepairTest {
     }
 
     @ParameterizedTest
-    @CsvSource({".state,.ids,checkpoint", "manifest,.meta,.state", "manifest(.copy)?,.meta,.state", "manifest,manifest,manifest", "checkpoint,checkpoint,checkpoint", ".idx,.meta,.ids"
+    @CsvSource({
+        ".state,.ids,checkpoint",
+        "manifest,.meta,.state",
+        "manifest(.copy)?,.meta,.state",
+        "manifest,manifest,manifest",
+        "checkpoint,checkpoint,checkpoint",
+        ".idx,.meta,.ids"
     })
     void shouldMendDifferentFilesOnAllServers(String first, String second, String third) {
         create("s");

@@ -49,7 +49,8 @@ final class SegmentLosses {
                 segment.damaged = true;
                 doubtDeletionsUnless(damage.isOneMessage());
                 // A replica asks the others for all that may have been there.
-                boolean trustsClaim = damage.isOneMessage() && !core.context.log().hasReplicas();
+                boolean trustsClaim =
+                        damage.isOneMessage() && !core.context.log().hasReplicas();
                 tell(
                         segment,
                         trustsClaim ? damage.claimed() : damage.from(),
