@@ -119,11 +119,6 @@ final class GroupHome extends Home {
     }
 
     @Override
-    CompletableFuture<Boolean> awaitFence(long revision) {
-        return lead.awaitFence(revision);
-    }
-
-    @Override
     <T> CompletableFuture<T> act(long revision, Supplier<CompletableFuture<T>> work) {
         return lead.act(revision, work);
     }

@@ -2,7 +2,6 @@ package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.engine.StreamCopy;
 import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
-import dev.natsbroker.broker.jetstream.group.GroupLead;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.meta.Catalog;
 import dev.natsbroker.broker.jetstream.meta.Site;
@@ -95,9 +94,6 @@ abstract sealed class Home permits LocalHome, GroupHome {
 
     /** Begins {@code work} as something that this revision asks for. */
     abstract <T> CompletableFuture<T> act(long revision, Supplier<CompletableFuture<T>> work);
-
-    /** See {@link GroupLead#awaitFence}. */
-    abstract CompletableFuture<Boolean> awaitFence(long revision);
 
     /** Completes once it is sure that no other server has taken over. */
     abstract CompletableFuture<Boolean> confirm();

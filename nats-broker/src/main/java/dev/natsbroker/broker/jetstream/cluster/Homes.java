@@ -18,7 +18,13 @@ import org.jspecify.annotations.Nullable;
 final class Homes {
 
     /** A copy, and where it is. */
-    record Held(Home home, StreamCopy copy) {}
+    record Held(Home home, StreamCopy copy) {
+
+        /** Completes on any lane once all that the copy holds is committed, and no other leader can have acted on this revision before. */
+        CompletableFuture<Boolean> committed(long revision) {
+            return home.act(revision, () -> copy.ask(() -> true));
+        }
+    }
 
     /** For so long after a hand-over the other servers may not have heard of it. */
     private static final Duration NEWS_TIME = Duration.ofSeconds(1);

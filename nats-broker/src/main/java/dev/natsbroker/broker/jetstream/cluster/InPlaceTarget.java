@@ -114,8 +114,7 @@ record InPlaceTarget(ClusterContext cluster, Homes homes) {
 
     /** Once the import is committed. */
     private CompletableFuture<?> arrive(MoveDecisions.Stage stage, Homes.Held held) {
-        return cluster.onControl(held.home()
-                        .act(cluster.catalog().revision(), () -> held.copy().ask(() -> true)))
+        return cluster.onControl(held.committed(cluster.catalog().revision()))
                 .thenCompose(committed -> decide(MoveTarget.ADVANCE, stage));
     }
 

@@ -45,11 +45,6 @@ final class LocalHome extends Home {
     }
 
     @Override
-    CompletableFuture<Boolean> awaitFence(long revision) {
-        return CompletableFuture.completedFuture(true);
-    }
-
-    @Override
     <T> CompletableFuture<T> act(long revision, Supplier<CompletableFuture<T>> work) {
         return work.get();
     }

@@ -107,7 +107,7 @@ final class StreamSteps {
         if (entry == null) {
             // An older stream of this name may still run in another home.
             return account.find(stream.config().name()) == null
-                    ? startOnceFenced(held, account, stream)
+                    ? startOnceCommitted(held, account, stream)
                     : Attempts.unavailable();
         }
         if (entry.config().inForce().equals(stream.config().inForce())) {
@@ -117,9 +117,12 @@ final class StreamSteps {
                 .thenCompose(fenced -> account.change(entry, stream.config()));
     }
 
-    /** A leader that does not know yet that it is deposed may have only the beginning of a stream whose move its successor has ended. */
-    private CompletableFuture<?> startOnceFenced(Homes.Held held, JetStreamAccount account, StreamRecord stream) {
-        return cluster.onControl(held.home().awaitFence(catalog.revision())).thenCompose(fenced -> {
+    /**
+     * A stream takes all that its store holds at its start for committed, which its last run in this term may have left open. And a leader that does not
+     * know yet that it is deposed may have only the beginning of a stream whose move its successor has ended.
+     */
+    private CompletableFuture<?> startOnceCommitted(Homes.Held held, JetStreamAccount account, StreamRecord stream) {
+        return cluster.onControl(held.committed(catalog.revision())).thenCompose(committed -> {
             boolean isStillWanted = stream.equals(catalog.find(stream.key()))
                     && cluster.engine().account(stream.account()) == account
                     && held.equals(homes.find(stream.key(), stream.site()))

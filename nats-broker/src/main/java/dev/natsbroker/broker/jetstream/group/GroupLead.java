@@ -20,9 +20,6 @@ public final class GroupLead {
     private final List<StreamCopy> copies;
     private volatile boolean hasEnded;
 
-    /** Where the latest fence of this term ends in the log; owned by the lane. */
-    private long fencePosition;
-
     GroupLead(Lane lane, GroupStores stores, long term) {
         this.lane = lane;
         this.stores = stores;
@@ -56,16 +53,10 @@ public final class GroupLead {
                     }
                     if (revision > stores.fence()) {
                         stores.fence(revision);
-                        fencePosition = stores.log().position();
                     }
                     return work.get();
                 })
                 .thenCompose(result -> result);
-    }
-
-    /** Completes once it is sure that no other leader has acted on this revision before, so that the stores have all that it presumes. */
-    public CompletableFuture<Boolean> awaitFence(long revision) {
-        return act(revision, () -> stores.committed(fencePosition));
     }
 
     /** Makes an empty store. */

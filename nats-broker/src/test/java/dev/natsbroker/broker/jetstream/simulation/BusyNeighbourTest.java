@@ -108,7 +108,7 @@ class BusyNeighbourTest {
 
         group.restart(away, false);
         SimulatedServer returned = world.servers.get(away);
-        world.runUntil(Duration.ofMinutes(1), () -> returned.receivedCallBytes > 4 << 20);
+        world.runUntil(Duration.ofMinutes(1), () -> returned.receivedCallBytes > 7 << 20); // within its first turn
         returned.losesRepairs = true;
 
         assertThat(group.sequencesAt(away, group.neighbour)).hasSize(3);

@@ -23,6 +23,30 @@ class StaleLeaderTest {
     }
 
     @Test
+    void shouldNotShowAnUncommittedMessageWhenAStepDownHasFailed() {
+        SharedGroup group = new SharedGroup(1, 3, 100_000);
+        group.fill("s", 1, 1, 0);
+        String leader = group.leaderOf("s");
+        String other = group.groupOf("n0");
+        AdversarialGroup otherLog = group.cluster.logOf(other.substring(other.lastIndexOf('-') + 1));
+        group.orderStepDown("s", group.followersOf("s").get(0));
+        group.world.runFor(Duration.ofMillis(40)); // the stream serves what is on its way
+        group.world.commitDelay = Duration.ofSeconds(30);
+        group.client.ask("s", List.of(), "uncommitted", ack -> {});
+
+        List<Heard> answers = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            if (i % 10 == 9) {
+                otherLog.endTerm(); // the server that wins it looks at all its streams
+            }
+            group.world.runFor(Duration.ofMillis(200));
+            group.client.get(group.world.servers.get(leader), "s", "{'seq':2}", answers::add);
+        }
+
+        assertThat(answers).noneMatch(answer -> answer.sequence() == 2);
+    }
+
+    @Test
     void shouldNotServeTheBeginningOfAStreamWhoseMoveItsSuccessorHasEnded() {
         client.insist("STREAM.CREATE.s", "{'name':'s','num_replicas':3}", any -> true);
         client.gather("s", "kept", ack -> ack.json().has("seq"));
