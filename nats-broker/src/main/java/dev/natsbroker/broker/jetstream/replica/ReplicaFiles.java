@@ -83,6 +83,9 @@ record ReplicaFiles(Disk disk, Path root) {
         disk.syncDirectory(data()); // after a kill, a loss of power could still bring back the manifest before this one
         Set<String> named = Set.copyOf(manifest.folders());
         ImportedFolders folders = new ImportedFolders(disk, data());
+        if (disk.exists(folders.waiting())) {
+            disk.syncDirectory(folders.waiting()); // the same for a folder that was put back
+        }
         for (Path folder : folders.inUse()) {
             if (!named.contains(String.valueOf(folder.getFileName()))) {
                 folders.putBackOrRemove(folder);
