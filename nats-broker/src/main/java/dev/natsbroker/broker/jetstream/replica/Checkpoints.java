@@ -19,6 +19,8 @@ final class Checkpoints {
 
     private static final Duration INTERVAL = Duration.ofMinutes(1);
 
+    private static final int UNRELEASED_MAX = 4;
+
     private final ReplicaContext context;
     private final Executor lane;
     private final ReplicaFiles files;
@@ -27,7 +29,9 @@ final class Checkpoints {
     private volatile @Nullable Instant writtenAt;
     private volatile long writeNanos;
     /** The checkpoints that the log has not been told of. */
-    private final Deque<LogMark> unreleased = new ArrayDeque<>();
+    private final Deque<Manifest> unreleased = new ArrayDeque<>();
+    /** The latest one that it has been told of in this run. */
+    private @Nullable Manifest released;
 
     private long begunAt;
     private boolean isComplete;
@@ -61,11 +65,21 @@ final class Checkpoints {
     /** The latest checkpoint up to which the log may forget, unless that was returned before; else null. */
     @Nullable
     LogMark release(ReplicaState state) {
-        LogMark released = null;
-        while (!unreleased.isEmpty() && state.mayForget(unreleased.element().index())) {
+        LogMark mark = null;
+        while (!unreleased.isEmpty()
+                && state.mayForget(unreleased.element().mark().index())) {
             released = unreleased.remove();
+            mark = released.mark();
         }
-        return released;
+        return mark;
+    }
+
+    /**
+     * The checkpoint for a replica that needs one at or after {@code index}: if possible one that a majority has applied. What it skips beyond that
+     * might be left on this server alone.
+     */
+    Manifest toSkipTo(long index) {
+        return released != null && released.mark().index() >= index ? released : last;
     }
 
     /** Thread-safe. */
@@ -112,7 +126,10 @@ final class Checkpoints {
                 .thenAccept(written -> {
                     last = written;
                     isComplete = lacksNothing;
-                    unreleased.add(written.mark());
+                    if (unreleased.size() == UNRELEASED_MAX) {
+                        unreleased.removeLast();
+                    }
+                    unreleased.add(written);
                     writtenAt = context.clock().now();
                     writeNanos = context.pace().nanoTime() - begunAt;
                     capture.done().run();

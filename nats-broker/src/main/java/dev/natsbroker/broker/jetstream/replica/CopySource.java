@@ -47,7 +47,7 @@ final class CopySource {
     }
 
     CompletableFuture<Manifest> manifest(long index) {
-        Manifest manifest = checkpoints.last();
+        Manifest manifest = checkpoints.toSkipTo(index);
         if (manifest.mark().index() < index) {
             checkpoints.request();
             return Attempts.unavailable();

@@ -134,6 +134,25 @@ class RepairTest {
         assertThat(sequencesAt("S2", neighbour)).hasSize(100);
     }
 
+    @Test
+    void shouldSkipOnlyTheLogThatAMajorityHasApplied() {
+        String neighbour = createWithNeighbour("s");
+        stop("S3");
+        publish("s", 100);
+        world.runFor(SETTLING);
+        stop("S2");
+        damage("S2", number -> number == 100);
+        start("S2").losesRepairs = true;
+        publish(neighbour, 500);
+        world.runFor(SETTLING);
+
+        SimulatedServer third = start("S3");
+        world.runFor(SETTLING);
+
+        assertThat(third.receivedCallBytes).as("the rest comes by the log").isLessThan(200_000);
+        assertThat(sequencesAt("S3", neighbour)).hasSize(500);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldMendDifferentMessagesOnAllServers(boolean isThirdAway) {
