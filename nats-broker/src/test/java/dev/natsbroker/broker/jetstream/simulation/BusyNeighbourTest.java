@@ -83,7 +83,7 @@ class BusyNeighbourTest {
 
         awaitAnswers();
         assertThat(acknowledged()).isNotEmpty().hasSizeLessThan(FLOOD);
-        assertThat(group.sequencesAt(group.leaderOf("s"), "s")).containsAll(acknowledged());
+        assertThat(group.client.sequencesAt(group.leaderOf("s"), "s")).containsAll(acknowledged());
     }
 
     @Test
@@ -111,7 +111,7 @@ class BusyNeighbourTest {
         world.runUntil(Duration.ofMinutes(1), () -> returned.receivedCallBytes > 7 << 20); // within its first turn
         returned.losesRepairs = true;
 
-        assertThat(group.sequencesAt(away, group.neighbour)).hasSize(3);
+        assertThat(group.client.sequencesAt(away, group.neighbour)).hasSize(3);
         assertThat(returned.figures().streamProblems()).containsOnlyKeys(new StreamKey("A", "s"));
         group.lead(group.neighbour, away);
     }

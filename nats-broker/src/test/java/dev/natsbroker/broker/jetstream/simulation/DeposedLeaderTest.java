@@ -128,7 +128,7 @@ class DeposedLeaderTest {
         assertThat(world.faults).isNotEmpty().allMatch(fault -> fault.startsWith(old));
         disk.failReads(path -> false);
         group.lead("s", old);
-        assertThat(group.sequencesAt(old, "s")).hasSize(next);
+        assertThat(group.client.sequencesAt(old, "s")).hasSize(next);
     }
 
     @Test
@@ -140,7 +140,7 @@ class DeposedLeaderTest {
         List.copyOf(world.servers.keySet()).forEach(server -> group.restart(server, true));
 
         group.lead("s", old);
-        assertThat(group.sequencesAt(old, "s")).hasSize(next);
+        assertThat(group.client.sequencesAt(old, "s")).hasSize(next);
         assertThat(world.faults).isEmpty();
     }
 
@@ -154,7 +154,7 @@ class DeposedLeaderTest {
         }
 
         for (String server : world.servers.keySet()) {
-            assertThat(group.sequencesAt(server, "s")).hasSize(last);
+            assertThat(group.client.sequencesAt(server, "s")).hasSize(last);
         }
     }
 

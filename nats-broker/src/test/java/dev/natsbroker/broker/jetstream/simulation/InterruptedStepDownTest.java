@@ -25,7 +25,8 @@ class InterruptedStepDownTest {
         ending.forEach(server -> group.restart(server, isPowerCut));
 
         group.fill("s", MESSAGES, MESSAGES + 1, 200);
-        servers.forEach(server -> assertThat(group.sequencesAt(server, "s")).hasSize(MESSAGES + 1));
+        servers.forEach(
+                server -> assertThat(group.client.sequencesAt(server, "s")).hasSize(MESSAGES + 1));
         world.runFor(Duration.ofSeconds(30));
         assertThat(group.cluster.filesOfStreams()).noneMatch(file -> file.contains("waiting"));
         servers.forEach(server -> assertThat(
@@ -49,7 +50,7 @@ class InterruptedStepDownTest {
         group.cluster.start(emptied, group.cluster.emptyDisk(emptied));
 
         group.fill("s", MESSAGES, MESSAGES + 1, 200);
-        assertThat(group.sequencesAt(emptied, "s")).hasSize(MESSAGES + 1);
+        assertThat(group.client.sequencesAt(emptied, "s")).hasSize(MESSAGES + 1);
         assertThat(group.world.faults).isEmpty();
     }
 }

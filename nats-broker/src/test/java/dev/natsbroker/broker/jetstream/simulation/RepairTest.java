@@ -48,8 +48,8 @@ class RepairTest {
         cluster.awaitHealth();
 
         assertThat(returned.receivedCallBytes).isBetween(100_000L, 125_000L);
-        assertThat(sequencesAt("S3", "s")).hasSize(400);
-        assertThat(sequencesAt("S3", neighbour)).hasSize(300);
+        assertThat(client.sequencesAt("S3", "s")).hasSize(400);
+        assertThat(client.sequencesAt("S3", neighbour)).hasSize(300);
     }
 
     @Test
@@ -75,7 +75,7 @@ class RepairTest {
         assertThat(new Damage(world, disk("S3")).toMessages(number -> number == 10))
                 .as("erased")
                 .isZero();
-        assertThat(sequencesAt("S3", "s")).hasSize(55).doesNotContain(3L, 10L, 40L);
+        assertThat(client.sequencesAt("S3", "s")).hasSize(55).doesNotContain(3L, 10L, 40L);
         lead("S3", "s");
         assertThat(client.insist("CONSUMER.NAMES.s", "", any -> true)
                         .path("consumers")
@@ -104,7 +104,7 @@ class RepairTest {
         cluster.awaitHealth();
 
         assertThat(first.receivedCallBytes + second.receivedCallBytes).isLessThan(2_300_000);
-        assertThat(sequencesAt("S3", "s")).hasSize(2_000);
+        assertThat(client.sequencesAt("S3", "s")).hasSize(2_000);
     }
 
     @Test
@@ -121,7 +121,7 @@ class RepairTest {
         publish(neighbour, 100);
         world.runFor(SETTLING);
 
-        assertThat(sequencesAt("S3", neighbour)).hasSize(100);
+        assertThat(client.sequencesAt("S3", neighbour)).hasSize(100);
         assertThat(returned.listensTo(SimulatedClient.DIRECT_GET + "s")).isFalse();
         assertThat(client.insist("STREAM.INFO.s", "", any -> true)
                         .at("/cluster/replicas/1")
@@ -131,7 +131,7 @@ class RepairTest {
         SimulatedServer third = start("S2");
         world.runFor(SETTLING);
         assertThat(third.receivedCallBytes).as("it follows the log").isLessThan(10_000);
-        assertThat(sequencesAt("S2", neighbour)).hasSize(100);
+        assertThat(client.sequencesAt("S2", neighbour)).hasSize(100);
     }
 
     @Test
@@ -150,7 +150,7 @@ class RepairTest {
         world.runFor(SETTLING);
 
         assertThat(third.receivedCallBytes).as("the rest comes by the log").isLessThan(200_000);
-        assertThat(sequencesAt("S3", neighbour)).hasSize(500);
+        assertThat(client.sequencesAt("S3", neighbour)).hasSize(500);
     }
 
     @ParameterizedTest
@@ -166,7 +166,7 @@ class RepairTest {
         List<String> started = isThirdAway ? List.of("S1", "S2") : List.of("S1", "S2", "S3");
         started.forEach(this::start);
 
-        started.forEach(server -> assertThat(sequencesAt(server, "s")).hasSize(30));
+        started.forEach(server -> assertThat(client.sequencesAt(server, "s")).hasSize(30));
         assertThat(world.story).noneMatch(line -> line.contains("no replica has"));
     }
 
@@ -186,7 +186,7 @@ class RepairTest {
         List.of("S1", "S2", "S3").forEach(this::start);
 
         List.of("S1", "S2", "S3")
-                .forEach(server -> assertThat(sequencesAt(server, "s")).hasSize(105));
+                .forEach(server -> assertThat(client.sequencesAt(server, "s")).hasSize(105));
         assertThat(world.story).anyMatch(line -> line.contains("has restored its manifest from a copy"));
     }
 
@@ -213,7 +213,7 @@ class RepairTest {
         List.of("S1", "S2", "S3").forEach(this::start);
 
         for (String server : List.of("S1", "S2", "S3")) {
-            assertThat(sequencesAt(server, "s")).hasSize(29);
+            assertThat(client.sequencesAt(server, "s")).hasSize(29);
             lead(server, "s");
             assertThat(deliveredOf("c")).isOne();
             assertThat(send("s", 10).json().path("duplicate").asBoolean()).isTrue();
@@ -247,7 +247,7 @@ class RepairTest {
 
         cluster.start("S3", disk.image(false));
 
-        assertThat(sequencesAt("S3", "s")).hasSize(70);
+        assertThat(client.sequencesAt("S3", "s")).hasSize(70);
     }
 
     @Test
@@ -261,7 +261,7 @@ class RepairTest {
 
         start("S3");
 
-        assertThat(sequencesAt("S3", "s")).hasSize(30);
+        assertThat(client.sequencesAt("S3", "s")).hasSize(30);
     }
 
     @Test
@@ -286,8 +286,8 @@ class RepairTest {
                 .allMatch(problem ->
                         problem.contains("from sequence 10 on, and waits for server 'S3', which is offline"));
         start("S3");
-        assertThat(sequencesAt("S1", "s")).hasSize(30);
-        assertThat(sequencesAt("S2", "s")).hasSize(30);
+        assertThat(client.sequencesAt("S1", "s")).hasSize(30);
+        assertThat(client.sequencesAt("S2", "s")).hasSize(30);
     }
 
     @Test
@@ -302,7 +302,7 @@ class RepairTest {
         List.of("S1", "S2", "S3").forEach(this::start);
 
         for (String server : List.of("S1", "S2", "S3")) {
-            assertThat(sequencesAt(server, "s")).hasSize(29).doesNotContain(10L);
+            assertThat(client.sequencesAt(server, "s")).hasSize(29).doesNotContain(10L);
         }
         assertThat(client.insist("STREAM.INFO.s", "", any -> true)
                         .at("/state/lost/msgs")
@@ -354,7 +354,7 @@ class RepairTest {
         world.runFor(SETTLING);
 
         assertThat(answers).singleElement().matches(answer -> answer.hasStatus(503));
-        assertThat(sequencesAt("S2", "s")).hasSize(30);
+        assertThat(client.sequencesAt("S2", "s")).hasSize(30);
     }
 
     @Test
@@ -479,19 +479,6 @@ class RepairTest {
             client.order("STREAM.LEADER.STEPDOWN." + stream, "{'placement':{'preferred':'" + server + "'}}");
             world.runFor(Duration.ofSeconds(1));
         }
-    }
-
-    /** What a server's own replica answers. */
-    private List<Long> sequencesAt(String server, String stream) {
-        return client
-                .gather(
-                        "the contents of " + stream + " at " + server,
-                        answers -> client.get(world.servers.get(server), stream, "{'seq':1,'batch':10000}", answers),
-                        answer -> answer.hasStatus(204))
-                .stream()
-                .map(SimulatedClient.Heard::sequence)
-                .filter(sequence -> sequence > 0)
-                .toList();
     }
 
     private SimulatedDisk disk(String server) {

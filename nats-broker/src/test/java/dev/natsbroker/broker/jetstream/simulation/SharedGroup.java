@@ -91,19 +91,6 @@ final class SharedGroup {
         }
     }
 
-    /** The sequences that one server answers a direct get with. */
-    List<Long> sequencesAt(String server, String stream) {
-        return client
-                .gather(
-                        "the contents of " + stream + " at " + server,
-                        answers -> client.get(world.servers.get(server), stream, "{'seq':1,'batch':10000}", answers),
-                        answer -> answer.hasStatus(204))
-                .stream()
-                .map(SimulatedClient.Heard::sequence)
-                .filter(sequence -> sequence > 0)
-                .toList();
-    }
-
     void restart(String server, boolean isPowerCut) {
         world.servers.get(server).kill();
         cluster.start(server, world.servers.get(server).disk.image(isPowerCut));

@@ -81,6 +81,18 @@ final class SimulatedClient {
         server.publish(request(DIRECT_GET + what, List.of(), body, answers));
     }
 
+    /** The sequences that one server's own replica answers a direct get with. */
+    List<Long> sequencesAt(String server, String stream) {
+        return gather(
+                        "the contents of " + stream + " at " + server,
+                        answers -> get(world.servers.get(server), stream, "{'seq':1,'batch':10000}", answers),
+                        answer -> answer.hasStatus(204))
+                .stream()
+                .map(Heard::sequence)
+                .filter(sequence -> sequence > 0)
+                .toList();
+    }
+
     private OutboundMessage request(String subject, List<String> headers, String body, Consumer<Heard> answers) {
         return request(subject, inbox("", answers), headers, body);
     }

@@ -146,7 +146,7 @@ class StreamStepDownTest {
 
         for (String server : List.copyOf(world.servers.keySet())) {
             group.restart(server, true);
-            assertThat(group.sequencesAt(server, "s")).hasSize(28).doesNotContain(5L, 10L);
+            assertThat(group.client.sequencesAt(server, "s")).hasSize(28).doesNotContain(5L, 10L);
             assertThat(new Damage(world, world.servers.get(server).disk)
                             .toMessages(number -> number == 5 || number == 10))
                     .isZero();
@@ -167,7 +167,8 @@ class StreamStepDownTest {
 
         world.servers
                 .keySet()
-                .forEach(server -> assertThat(group.sequencesAt(server, "s")).hasSize(30));
+                .forEach(server ->
+                        assertThat(group.client.sequencesAt(server, "s")).hasSize(30));
     }
 
     @Test
@@ -181,7 +182,7 @@ class StreamStepDownTest {
         group.fill("s", 31, 35, 200);
         group.restart(followers.get(0), true);
 
-        assertThat(group.sequencesAt(followers.get(0), "s")).hasSize(35);
+        assertThat(group.client.sequencesAt(followers.get(0), "s")).hasSize(35);
     }
 
     @Test
