@@ -58,11 +58,11 @@
     <surefire.timeout>1500</surefire.timeout>
 
     <!-- Libraries. What the Spring Boot BOM manages is not repeated here. -->
-    <spring-boot.version>4.1.3</spring-boot.version>
+    <spring-boot.version>4.2.0</spring-boot.version>
     <jnats.version>2.26.3</jnats.version>
     <spring-modulith.version>2.1.1</spring-modulith.version>
     <!-- The last release train for Spring Boot 4.1. -->
-    <spring-cloud.version>2025.1.5</spring-cloud.version>
+    <spring-cloud.version>2026.0.0</spring-cloud.version>
     <apiguardian.version>1.1.2</apiguardian.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <!-- PrivateMember names members of this version that are not public: read it before you raise this. -->
