@@ -61,7 +61,7 @@
     <spring-boot.version>4.2.0</spring-boot.version>
     <jnats.version>2.26.3</jnats.version>
     <spring-modulith.version>2.1.1</spring-modulith.version>
-    <!-- The last release train for Spring Boot 4.1. -->
+    <!-- The release train for this Spring Boot. -->
     <spring-cloud.version>2026.0.0</spring-cloud.version>
     <apiguardian.version>1.1.2</apiguardian.version>
     <bcrypt.version>0.10.2</bcrypt.version>
@@ -69,7 +69,7 @@
     <ratis.version>3.3.0</ratis.version>
     <salty-coffee.version>1.1.1</salty-coffee.version>
     <!-- The version of the Boot BOM; named here because its exclusions are ours. -->
-    <reactor-netty.version>1.3.9</reactor-netty.version>
+    <reactor-netty.version>1.4.0</reactor-netty.version>
 
     <!-- Test and analysis tools. -->
     <archunit.version>1.5.0</archunit.version>
@@ -77,10 +77,12 @@
     <helm-java.version>0.0.21</helm-java.version>
     <jmh.version>1.37</jmh.version>
     <!-- The version of the Boot BOM, which does not manage the compiler's plugin. -->
-    <kotlin.version>2.3.21</kotlin.version>
+    <kotlin.version>2.4.21</kotlin.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <restrict-imports.version>3.0.2</restrict-imports.version>
+    <!-- The Boot BOM names 7.1.0, which could not be resolved from Maven Central. Only the test of AOT processing uses it. -->
+    <spring-core-test.version>7.0.11</spring-core-test.version>
 
     <!-- Maven plugins. -->
     <flatten-maven-plugin.version>1.7.3</flatten-maven-plugin.version>
@@ -254,6 +256,11 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework</groupId>
+        <artifactId>spring-core-test</artifactId>
+        <version>${spring-core-test.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
