@@ -22,10 +22,13 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.aot.generate.DefaultGenerationContext;
+import org.springframework.aot.generate.InMemoryGeneratedFiles;
+import org.springframework.aot.generate.NameGenerator;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
-import org.springframework.aot.test.generate.TestGenerationContext;
+import org.springframework.aot.test.generate.CompilerFiles;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.health.contributor.CompositeHealthContributor;
@@ -66,10 +69,12 @@ class NatsAotTest {
     @SuppressWarnings("unchecked")
     void shouldRunWhatIsGenerated(@TempDir Path store) throws Exception {
         NatsBroker broker = ClientFixture.start(0, store);
-        TestGenerationContext generated = new TestGenerationContext(Application.class);
+        InMemoryGeneratedFiles files = new InMemoryGeneratedFiles();
+        DefaultGenerationContext generated =
+                new DefaultGenerationContext(new NameGenerator(ClassName.get(Application.class)), files);
         ClassName initializer = process(broker, generated);
 
-        TestCompiler.forSystem().with(generated).compile(compiled -> {
+        TestCompiler.forSystem().with(CompilerFiles.from(files)).compile(compiled -> {
             try (GenericApplicationContext context = new GenericApplicationContext()) {
                 properties(broker).applyTo(context);
                 compiled.getInstance(ApplicationContextInitializer.class, initializer.toString())
@@ -82,7 +87,7 @@ class NatsAotTest {
         checkHints(generated.getRuntimeHints());
     }
 
-    private static ClassName process(NatsBroker broker, TestGenerationContext generated) {
+    private static ClassName process(NatsBroker broker, DefaultGenerationContext generated) {
         try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
             properties(broker).applyTo(context);
             context.register(Application.class);

@@ -347,7 +347,7 @@ class NatsListenersConfigurationTest {
     static class ObservingConfiguration {
         @Bean
         DefaultMeterObservationHandler meters(MeterRegistry registry) {
-            return new DefaultMeterObservationHandler(registry);
+            return DefaultMeterObservationHandler.builder(registry).build();
         }
     }
 
