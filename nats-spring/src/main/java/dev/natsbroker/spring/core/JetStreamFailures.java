@@ -15,6 +15,8 @@ public final class JetStreamFailures {
 
     private static final int NOT_ENABLED_FOR_ACCOUNT = 10039;
     private static final int NOT_ENABLED = 10076;
+    private static final int UNAVAILABLE = 503;
+    private static final int TOO_MANY_REQUESTS = 429;
 
     private JetStreamFailures() {}
 
@@ -36,6 +38,15 @@ public final class JetStreamFailures {
         }
         return new NatsConnectionException(
                 what + " got no answer: " + e.getMessage() + "; the connection is " + connection.getStatus(), e);
+    }
+
+    /** Whether the same request may succeed later: there was no connection, no answer or no leader, or the stream was overloaded or full. */
+    public static boolean isTemporary(NatsException failure) {
+        if (failure instanceof JetStreamException && failure.getCause() instanceof JetStreamApiException refusal) {
+            return !(failure instanceof JetStreamNotEnabledException)
+                    && (refusal.getErrorCode() == UNAVAILABLE || refusal.getErrorCode() == TOO_MANY_REQUESTS);
+        }
+        return failure instanceof NatsConnectionException || failure instanceof NatsTimeoutException;
     }
 
     static boolean hasNoJetStream(Connection connection) {

@@ -4,6 +4,7 @@ import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.listener.ListenerCounters;
 import io.nats.client.Message;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Acknowledgement of a message, or of all messages of a batch, by a handler with {@link AckMode#MANUAL}. The first call that
@@ -24,6 +25,19 @@ public interface Ack {
                 new Delivery.DeliverySettings(true, confirmTimeout),
                 new Counters(new ListenerCounters()),
                 System.nanoTime());
+    }
+
+    /**
+     * Settles some messages of a batch, and leaves the others to the listener.
+     *
+     * @param batch what a {@link JetStreamBatchHandler} was given
+     * @param indexes of the messages in the batch, from 0
+     */
+    static Ack ofSome(Ack batch, List<Integer> indexes) {
+        if (batch instanceof DeliveryBatch deliveries) {
+            return deliveries.of(indexes);
+        }
+        throw new IllegalArgumentException(batch + " is not the acknowledgement that a batch handler was given");
     }
 
     /** The message is done. Does not wait for the server. */

@@ -11,7 +11,7 @@ public sealed interface ErrorAction {
      */
     record Retry(Duration delay) implements ErrorAction {}
 
-    /** It goes to the dead letter subject, and without one is terminated with an error in the log. */
+    /** It goes to the dead letter subject. Without one it is logged as an error and stays in its stream. */
     record DeadLetter() implements ErrorAction {}
 
     /**

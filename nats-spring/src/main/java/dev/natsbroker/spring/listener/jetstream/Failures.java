@@ -2,7 +2,9 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsException;
 import io.nats.client.Connection;
+import io.nats.client.api.RetentionPolicy;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -11,6 +13,9 @@ import org.slf4j.LoggerFactory;
 /** Does what the error handler says about a delivery whose handler failed. Thread-safe; publishing a dead letter blocks. */
 final class Failures {
     private static final Logger log = LoggerFactory.getLogger(Failures.class);
+
+    private static final List<Class<? extends Throwable>> RETRY_LATER = List.of(RetryLaterException.class);
+    private static final Duration KEPT_DELAY = Duration.ofMinutes(1);
 
     private final String listener;
     private final JetStreamErrorHandler errorHandler;
@@ -23,6 +28,8 @@ final class Failures {
 
     /** The consumer's max deliver; 0 or less for no limit. Set when the consumer is known. */
     private volatile long maxDeliver;
+    /** Whether the stream deletes a message that is terminated. Set when the stream is known. */
+    private volatile boolean deletesTerminated;
 
     Failures(
             ListenerSettings settings,
@@ -43,6 +50,10 @@ final class Failures {
 
     void setMaxDeliver(long value) {
         this.maxDeliver = value;
+    }
+
+    void setRetention(RetentionPolicy retention) {
+        this.deletesTerminated = retention != RetentionPolicy.Limits;
     }
 
     /** Whether the server does not deliver the message again, whatever the answer is. */
@@ -82,6 +93,9 @@ final class Failures {
     private ErrorAction action(Delivery delivery, Throwable failure) {
         if (!acknowledged) {
             return new ErrorAction.DeadLetter();
+        }
+        if (TerminalFailures.contains(RETRY_LATER, failure)) {
+            return isLast(delivery) ? new ErrorAction.DeadLetter() : new ErrorAction.Retry(retryInterval);
         }
         int calls = messages.countCall(delivery.message());
         try {
@@ -130,6 +144,10 @@ final class Failures {
     }
 
     private void giveUp(Delivery delivery, Throwable failure) {
+        if (deadLetters == null && acknowledged && deletesTerminated) {
+            leaveInStream(delivery, failure);
+            return;
+        }
         if (deadLetters == null) {
             log.error(
                     "Listener '{}' gives up on {} after delivery {}; there is no dead letter subject, so it ends here",
@@ -154,6 +172,20 @@ final class Failures {
                 delivery.deliveries(),
                 failure);
         end(delivery, "dead letter: " + failure);
+    }
+
+    /** It is the only copy. The handler does not see it again before the next process. */
+    private void leaveInStream(Delivery delivery, Throwable failure) {
+        if (messages.countLetter(delivery.message(), failure) == 1) {
+            log.error(
+                    "Listener '{}' gives up on {} after delivery {}. Its stream would delete it and there is no dead letter subject, so it stays"
+                            + " unacknowledged: set a dead letter subject, or delete the message",
+                    listener,
+                    delivery,
+                    delivery.deliveries(),
+                    failure);
+        }
+        delivery.nak(KEPT_DELAY);
     }
 
     /** The message comes again until its dead letter can be published. */

@@ -124,7 +124,7 @@ final class Handling implements Worker.WorkerListener {
         Delivery first = lost.get(0);
         if (ordered) {
             // the next start begins with them
-            lastSequence.set(first.message().metaData().streamSequence() - 1);
+            lastSequence.set(OrderedSource.after(first.message().metaData().streamSequence() - 1));
         }
         log.warn(
                 "Listener '{}' was stopped before it could handle {} messages, which cannot be given back: "

@@ -69,7 +69,7 @@ public final class JetStreamBatchMethodHandler implements JetStreamBatchHandler 
             }
         }
         if (!elements.isEmpty()) {
-            Ack readable = failures.isEmpty() ? ack : ((DeliveryBatch) ack).of(indexes);
+            Ack readable = failures.isEmpty() ? ack : Ack.ofSome(ack, indexes);
             call(new Batch(messages.get(indexes.get(0)), elements, readable), indexes, failures);
         }
         if (!failures.isEmpty()) {

@@ -156,7 +156,7 @@ final class JetStreamConsumption implements Recovery.Target {
     public void open() {
         lock.lock();
         try {
-            if (!isWanted()) {
+            if (stopped.getCount() == 0) {
                 return;
             }
             StreamInfo stream = provisioner.stream();
@@ -166,12 +166,15 @@ final class JetStreamConsumption implements Recovery.Target {
             }
             if (stream.getStreamState().getLastSequence() < lastSequence.get()) {
                 // the stream was made again and counts from 1 again
-                lastSequence.set(0);
+                lastSequence.set(OrderedSource.FROM_FIRST);
             }
+            failures.setRetention(stream.getConfiguration().getRetentionPolicy());
             if (info != null) {
                 use(info);
             }
-            open(newSource(info));
+            if (!paused) { // the consumer keeps what is published meanwhile
+                open(newSource(info));
+            }
             scheduleTicks();
             recovery.succeeded();
         } finally {
@@ -222,7 +225,7 @@ final class JetStreamConsumption implements Recovery.Target {
     private MessageSource newSource(@Nullable ConsumerInfo info) {
         Incoming sink = new Incoming();
         if (info == null) {
-            return new OrderedSource(connection, consumer, settings, lastSequence, sink);
+            return new OrderedSource(connection, consumer, settings, lastSequence, counters.inFlight, sink);
         }
         return consumer.mode() == DeliveryMode.PUSH
                 ? new PushSource(connection, info, settings.pullExpires().dividedBy(3), sink)

@@ -131,6 +131,9 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
                         this::publishFailure),
                 connection,
                 handlers);
+        if (isPaused()) {
+            started.pause();
+        }
         try {
             started.start();
             consumption = started;

@@ -24,6 +24,9 @@ interface MessageSource {
         /** Takes a message, and waits for room if its queue is bounded; false if it could not. Called by one thread at a time. */
         boolean accept(Message message);
 
+        /** A heartbeat says that the consumer has delivered so many messages. Called as {@link #accept} is. */
+        default void delivered(long count) {}
+
         /** The consumer may be gone, for {@code reason}; does not block. */
         void lost(String reason);
     }

@@ -1,66 +1,97 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.core.JetStreamFailures;
-import dev.natsbroker.spring.listener.Dispatchers;
 import io.nats.client.Connection;
-import io.nats.client.ConsumeOptions;
-import io.nats.client.Dispatcher;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.Message;
-import io.nats.client.MessageConsumer;
+import io.nats.client.NUID;
+import io.nats.client.api.AckPolicy;
+import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.DeliverPolicy;
-import io.nats.client.api.OrderedConsumerConfiguration;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Takes messages from an ordered consumer of jnats, which makes a new one after a gap. Handlers that are slow hold it up, and so
- * the flow.
+ * Pulls from an ephemeral consumer without acknowledgements, and is lost at the first gap in its deliveries (ADR-17); the next source goes on after
+ * the last message. Handlers that are slow hold up the flow.
+ *
+ * <p>Design note: the ordered consumer of jnats replaces itself, but when that fails once, it waits for its heartbeat alarm, most of a minute.
+ *
+ * <p>Thread-safe.
  */
 final class OrderedSource implements MessageSource {
+
+    /** In place of the last sequence: nothing was received, but the start is settled, and it is the first message of the stream. */
+    static final long FROM_FIRST = -1;
+
+    private static final Logger log = LoggerFactory.getLogger(OrderedSource.class);
+
+    /** A pull has six heartbeats, so that a server that has died is noticed within three seconds. */
+    private static final Duration EXPIRES_MAX = Duration.ofSeconds(6);
+
+    private static final Duration INACTIVE_THRESHOLD = Duration.ofMinutes(5);
+
     private final Connection connection;
     private final ConsumerSettings consumer;
     private final ListenerSettings settings;
-    private final Sink sink;
     private final AtomicLong lastSequence;
+    private final AtomicInteger held;
+    private final Sink sink;
+    private final String name = NUID.nextGlobal();
     private final AtomicBoolean closed = new AtomicBoolean();
-    private final Dispatcher dispatcher;
-    private @Nullable MessageConsumer messages;
+    private volatile @Nullable PullSource pulls;
+    private volatile boolean hasGap;
 
     /**
      * A source.
      *
      * @param lastSequence stream sequence of the last message that went to the sink, in this source or those before; 0 for none
+     * @param held how many messages the container holds
      */
     OrderedSource(
             Connection connection,
             ConsumerSettings consumer,
             ListenerSettings settings,
             AtomicLong lastSequence,
+            AtomicInteger held,
             Sink sink) {
         this.connection = connection;
         this.consumer = consumer;
         this.settings = settings;
         this.lastSequence = lastSequence;
+        this.held = held;
         this.sink = sink;
-        this.dispatcher = connection.createDispatcher();
+    }
+
+    /** The last sequence for a source that is to go on after this one, which may be 0. */
+    static long after(long sequence) {
+        return sequence == 0 ? FROM_FIRST : sequence;
     }
 
     @Override
     public void open() {
+        ConsumerInfo created = create();
+        if (consumer.deliverPolicy() == DeliverPolicy.New) { // else the next source would miss what comes in between
+            lastSequence.compareAndSet(0, after(created.getDelivered().getStreamSequence()));
+        }
+        PullSource opened = new PullSource(connection, created, settings, held, new InOrder());
+        pulls = opened;
+        opened.open();
+    }
+
+    private ConsumerInfo create() {
         try {
-            messages = connection
-                    .getStreamContext(consumer.stream(), settings.jetStreamOptions())
-                    .createOrderedConsumer(configuration())
-                    .consume(
-                            ConsumeOptions.builder()
-                                    .batchSize(settings.prefetch())
-                                    .expiresIn(settings.pullExpires().toMillis())
-                                    .build(),
-                            dispatcher,
-                            this::onMessage);
+            return connection
+                    .jetStreamManagement(settings.jetStreamOptions())
+                    .createConsumer(consumer.stream(), configuration());
         } catch (JetStreamApiException e) {
             throw JetStreamFailures.refused("Creating the " + consumer.describe(), e);
         } catch (IOException e) {
@@ -68,55 +99,106 @@ final class OrderedSource implements MessageSource {
         }
     }
 
-    private OrderedConsumerConfiguration configuration() {
-        OrderedConsumerConfiguration configuration = new OrderedConsumerConfiguration();
-        configuration.filterSubjects(consumer.filterSubjects());
-        configuration.headersOnly(consumer.headersOnly());
-        configuration.replayPolicy(consumer.replayPolicy());
-        if (lastSequence.get() > 0) {
-            configuration.deliverPolicy(DeliverPolicy.ByStartSequence);
-            return configuration.startSequence(lastSequence.get() + 1);
+    private ConsumerConfiguration configuration() {
+        ConsumerConfiguration.Builder configuration = ConsumerConfiguration.builder()
+                .name(name)
+                .ackPolicy(AckPolicy.None)
+                .memStorage(true)
+                .numReplicas(1)
+                .inactiveThreshold(INACTIVE_THRESHOLD)
+                .maxExpires(EXPIRES_MAX)
+                .filterSubjects(consumer.filterSubjects().isEmpty() ? List.of(">") : consumer.filterSubjects())
+                .headersOnly(consumer.headersOnly())
+                .replayPolicy(consumer.replayPolicy());
+        long last = lastSequence.get();
+        if (last != 0) {
+            return configuration
+                    .deliverPolicy(DeliverPolicy.ByStartSequence)
+                    .startSequence(Math.max(0, last) + 1)
+                    .build();
         }
-        configuration.deliverPolicy(consumer.deliverPolicy());
-        if (consumer.startSequence() != null) {
-            configuration.startSequence(consumer.startSequence());
-        }
-        return configuration.startTime(consumer.startTime());
-    }
-
-    private void onMessage(Message message) {
-        long sequence = message.metaData().streamSequence();
-        if (closed.get() || sequence <= lastSequence.get()) {
-            return;
-        }
-        if (sink.accept(message)) {
-            lastSequence.set(sequence);
-        }
+        return configuration
+                .deliverPolicy(consumer.deliverPolicy())
+                .startSequence(consumer.startSequence())
+                .startTime(consumer.startTime())
+                .build();
     }
 
     @Override
     public void close() {
-        if (closed.compareAndSet(false, true)) {
-            MessageConsumer current = messages;
-            if (current != null) {
-                current.stop();
+        PullSource open = pulls;
+        if (closed.compareAndSet(false, true) && open != null) {
+            open.close();
+            deleteConsumer();
+        }
+    }
+
+    /** Does not wait: its server may be gone, and otherwise the inactive threshold does the same. */
+    private void deleteConsumer() {
+        if (connection.getStatus() == Connection.Status.CONNECTED) {
+            String subject =
+                    settings.jetStreamOptions().getPrefix() + "CONSUMER.DELETE." + consumer.stream() + "." + name;
+            try {
+                connection.publish(subject, connection.createInbox(), new byte[0]);
+            } catch (IllegalStateException e) {
+                log.debug("Consumer '{}' is left to its inactive threshold", name, e);
             }
-            Dispatchers.close(connection, dispatcher);
         }
     }
 
     @Override
     public void released() {
-        // the queue between this and the handlers is bounded
+        PullSource open = pulls;
+        if (open != null && !hasGap) {
+            open.released();
+        }
     }
 
+    /** A gap is reported until the source is closed: a report that comes while it is being opened is not acted on. */
     @Override
     public void tick(long nowNanos) {
-        // jnats watches the consumer's heartbeats
+        PullSource open = pulls;
+        if (hasGap) {
+            sink.lost("a message has not arrived");
+        } else if (open != null) {
+            open.tick(nowNanos);
+        }
     }
 
     @Override
     public void reconnected() {
         sink.lost("the connection was away");
+    }
+
+    /** Passes on what comes before the first gap. Called by one thread at a time. */
+    private final class InOrder implements Sink {
+        private long deliveries;
+
+        @Override
+        public boolean accept(Message message) {
+            deliveries++;
+            delivered(message.metaData().consumerSequence());
+            long sequence = message.metaData().streamSequence();
+            if (!hasGap && !closed.get() && sequence > lastSequence.get()) {
+                if (sink.accept(message)) {
+                    lastSequence.set(sequence);
+                } else {
+                    hasGap = true;
+                }
+            }
+            return true;
+        }
+
+        @Override
+        public void delivered(long count) {
+            if (count != deliveries) {
+                hasGap = true;
+            }
+        }
+
+        @Override
+        public void lost(String reason) {
+            sink.lost(reason);
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.nats.client.Message;
 import io.nats.client.PullRequestOptions;
 import io.nats.client.api.ConsumerInfo;
 import io.nats.client.impl.Headers;
+import io.nats.client.support.NatsJetStreamConstants;
 import io.nats.client.support.Status;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -90,6 +91,10 @@ final class PullSource implements MessageSource {
 
     private void onStatus(Status status, @Nullable Headers headers) {
         if (status.isHeartbeat()) {
+            String delivered = headers == null ? null : headers.getFirst(NatsJetStreamConstants.LAST_CONSUMER_HDR);
+            if (delivered != null) {
+                sink.delivered(Long.parseLong(delivered));
+            }
             return;
         }
         log.debug("{} answered {} {}", subject, status.getCode(), status.getMessage());

@@ -1,9 +1,12 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.PublishInstructions;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
+import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.impl.NatsJetStreamMetaData;
 import java.util.List;
@@ -38,12 +41,15 @@ final class ResultPublisher {
         NatsJetStreamMetaData about = source.metaData();
         for (int i = 0; i < targets.size(); i++) {
             String id = about.getStream() + "." + about.getConsumer() + "." + about.streamSequence() + "." + i;
-            publisher.publish(
-                    source.getConnection(),
-                    subject(targets.get(i), pattern, source),
-                    result.headers(),
-                    result.body(),
-                    id);
+            publish(source.getConnection(), subject(targets.get(i), pattern, source), result, id);
+        }
+    }
+
+    private void publish(Connection connection, String subject, OutboundMessage result, String id) {
+        try {
+            publisher.publish(connection, subject, result.headers(), result.body(), id);
+        } catch (NatsException e) {
+            throw JetStreamFailures.isTemporary(e) ? new RetryLaterException(String.valueOf(e.getMessage()), e) : e;
         }
     }
 

@@ -12,6 +12,8 @@ import dev.natsbroker.spring.core.NatsHeaders;
 import io.nats.client.ConsumerContext;
 import io.nats.client.Message;
 import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.api.RetentionPolicy;
+import io.nats.client.api.StreamConfiguration;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,6 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An attempt is a call of the handler that failed, whatever the server counts as a delivery. */
@@ -74,6 +77,67 @@ class AttemptsTest {
         Message letter = fixture.storedDeadLetters().get(0);
         assertThat(letter.getHeaders().getFirst(NatsHeaders.DEAD_LETTER_MESSAGE))
                 .isEqualTo("own fault");
+    }
+
+    @Test
+    void shouldTakeNoDeliveryWhenItStartsPaused() throws Exception {
+        fixture.createStream().publish("a", "x");
+        JetStreamListenerContainer listener = fixture.container(
+                nats.connectionFactory(), fixture.consumerSettings(), fixture.settings(), (message, ack) -> {});
+
+        listener.pause();
+        listener.start();
+
+        assertThat(deliveries()).isZero();
+        listener.resume();
+        fixture.awaitAllAcknowledged(1);
+        assertThat(deliveries()).isOne();
+    }
+
+    @Test
+    void shouldUseUpNoAttemptForAFailureThatIsToBeRetriedLater() throws Exception {
+        fixture.createStream().publish("a", "x");
+        fixture.createDeadLetterStream();
+
+        fixture.start(fixture.consumerSettings(), deadLetterAfter(1), (message, ack) -> {
+            calls.add(text(message));
+            if (calls.size() < 4) {
+                throw new IllegalStateException(new RetryLaterException("The database is away", null));
+            }
+        });
+
+        fixture.awaitAllAcknowledged(1);
+        assertThat(calls).hasSize(4);
+        assertThat(fixture.deadLetterCount()).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WorkQueue", "Interest"})
+    void shouldLeaveTheOnlyCopyInItsStreamWithoutADeadLetterSubject(RetentionPolicy retention) throws Exception {
+        fixture.management()
+                .addStream(StreamConfiguration.builder(fixture.streamConfiguration())
+                        .retentionPolicy(retention)
+                        .build());
+        JetStreamListenerContainer listener = fixture.start(
+                fixture.consumerSettings(), fixture.settings().errorHandler(quickRetries(1)), (message, ack) -> {
+                    if (text(message).equals("bad")) {
+                        fail(message, ack);
+                    }
+                });
+
+        fixture.publish("a", "bad");
+        fixture.publish("a", "good");
+
+        await().until(() -> listener.getJetStreamState().acked() == 1);
+        await().until(() -> fixture.management()
+                        .getStreamInfo(fixture.stream())
+                        .getStreamState()
+                        .getMsgCount()
+                < 2);
+        assertThat(fixture.management().getMessage(fixture.stream(), 1).getData())
+                .asString()
+                .isEqualTo("bad");
+        assertThat(log.tracesBelow("stays unacknowledged")).hasSize(1);
     }
 
     @Test
