@@ -4,6 +4,7 @@ import dev.natsbroker.spring.cloud.stream.inbound.BindingErrors;
 import dev.natsbroker.spring.cloud.stream.inbound.InputBindings;
 import dev.natsbroker.spring.cloud.stream.inbound.InputBindings.Failures;
 import dev.natsbroker.spring.cloud.stream.inbound.PolledDeadLetters;
+import dev.natsbroker.spring.cloud.stream.inbound.PolledFailures;
 import dev.natsbroker.spring.cloud.stream.outbound.OutputBindings;
 import dev.natsbroker.spring.cloud.stream.properties.NatsConsumerProperties;
 import dev.natsbroker.spring.cloud.stream.properties.NatsExtendedBindingProperties;
@@ -25,9 +26,11 @@ import org.springframework.cloud.stream.provisioning.ConsumerDestination;
 import org.springframework.cloud.stream.provisioning.ProducerDestination;
 import org.springframework.core.retry.RetryTemplate;
 import org.springframework.integration.core.MessageProducer;
+import org.springframework.integration.core.MessageSource;
 import org.springframework.integration.handler.AbstractMessageHandler;
 import org.springframework.messaging.MessageChannel;
 import org.springframework.messaging.MessageHandler;
+import org.springframework.messaging.support.InterceptableChannel;
 import org.springframework.util.StringUtils;
 
 /**
@@ -128,9 +131,13 @@ public final class NatsBinder
             ConsumerDestination destination,
             ExtendedConsumerProperties<NatsConsumerProperties> binding) {
         requireNativeHeaders(binding.getHeaderMode(), name);
-        return new PolledConsumerResources(
-                inputs.polled((InputDestination) destination, group, binding, getBeanFactory()),
-                registerErrorInfrastructure(destination, group, binding, true));
+        MessageSource<?> source = inputs.polled((InputDestination) destination, group, binding, getBeanFactory());
+        ErrorInfrastructure errors = registerErrorInfrastructure(destination, group, binding, true);
+        if (errors.getErrorChannel() instanceof InterceptableChannel channel
+                && !channel.getInterceptors().contains(PolledFailures.INSTANCE)) {
+            channel.addInterceptor(PolledFailures.INSTANCE);
+        }
+        return new PolledConsumerResources(source, errors);
     }
 
     @Override

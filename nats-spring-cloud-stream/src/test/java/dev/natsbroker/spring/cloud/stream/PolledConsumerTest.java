@@ -12,7 +12,11 @@ import dev.natsbroker.spring.cloud.stream.properties.NatsConsumerProperties;
 import dev.natsbroker.test.EmbeddedNats;
 import dev.natsbroker.test.NatsAssertions;
 import dev.natsbroker.test.NatsTestClock;
+import io.nats.client.Connection;
+import io.nats.client.JetStreamManagement;
 import io.nats.client.Subscription;
+import io.nats.client.api.RetentionPolicy;
+import io.nats.client.api.StreamConfiguration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +29,10 @@ import org.springframework.cloud.stream.binder.DefaultPollableMessageSource;
 import org.springframework.cloud.stream.binder.ExtendedConsumerProperties;
 import org.springframework.cloud.stream.binder.PollableSource;
 import org.springframework.cloud.stream.binder.RequeueCurrentMessageException;
+import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.messaging.MessageHandler;
+import org.springframework.messaging.converter.JacksonJsonMessageConverter;
+import org.springframework.messaging.converter.MessageConversionException;
 
 /** Bindings whose application asks for messages. */
 @EmbeddedNats
@@ -86,6 +93,42 @@ class PolledConsumerTest {
         // then
         await().until(() -> source.poll(message -> handled.add(text(message))));
         assertThat(handled).containsExactly("1");
+    }
+
+    @Test
+    void shouldLeaveAFailedMessageInAWorkQueueWithoutDeadLetters() throws Exception {
+        JetStreamManagement streams = fixture.jetStream().execute(Connection::jetStreamManagement);
+        streams.addStream(StreamConfiguration.builder()
+                .name("QUEUE")
+                .subjects("queued")
+                .retentionPolicy(RetentionPolicy.WorkQueue)
+                .build());
+        bind("queued");
+        fixture.send("queued").send(message("bad"));
+        fixture.send("queued").send(message("good"));
+
+        assertThatThrownBy(() -> source.poll(message -> {
+                    throw new IllegalStateException("never");
+                }))
+                .hasRootCauseMessage("never");
+        source.poll(message -> handled.add(text(message)));
+
+        await().until(() -> streams.getStreamInfo("QUEUE").getStreamState().getMsgCount() < 2);
+        assertThat(streams.getMessage("QUEUE", 1).getData()).asString().isEqualTo("bad");
+    }
+
+    @Test
+    void shouldGetAMessageAgainThatCouldNotBeConverted() {
+        properties.getExtension().setAckWait(Duration.ofMillis(500));
+        DefaultPollableMessageSource typed = new DefaultPollableMessageSource(new JacksonJsonMessageConverter());
+        binding = fixture.binder().bindPollableConsumer("typed", "group", typed, properties);
+        fixture.send("typed").send(message("no number"));
+
+        assertThatThrownBy(() -> typed.poll(message -> {}, ParameterizedTypeReference.forType(Integer.class)))
+                .isInstanceOf(MessageConversionException.class);
+
+        await().pollInSameThread().until(() -> typed.poll(message -> handled.add(text(message))));
+        assertThat(handled).containsExactly("no number");
     }
 
     @Test

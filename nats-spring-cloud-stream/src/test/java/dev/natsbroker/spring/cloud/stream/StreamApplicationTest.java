@@ -62,6 +62,7 @@ import reactor.core.publisher.Flux;
             "spring.cloud.stream.bindings.to-parts.destination=partitions",
             "spring.cloud.stream.bindings.to-parts.producer.partition-key-expression=headers['key']",
             "spring.cloud.stream.bindings.to-parts.producer.partition-count=3",
+            "spring.cloud.stream.bindings.to-parts.producer.partition-selector-expression=#root",
             "spring.cloud.stream.bindings.fail-in-0.destination=failing",
             "spring.cloud.stream.bindings.fail-in-0.error-handler-definition=onError",
             "spring.cloud.stream.bindings.fail-in-0.consumer.max-attempts=2",

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.cloud.stream.config;
 
 import dev.natsbroker.autoconfigure.client.NatsAutoConfiguration;
 import dev.natsbroker.autoconfigure.client.NatsProperties;
+import dev.natsbroker.spring.cloud.stream.inbound.UnreadableElements;
 import dev.natsbroker.spring.cloud.stream.outbound.Unconfirmed;
 import dev.natsbroker.spring.cloud.stream.properties.NatsExtendedBindingProperties;
 import java.util.Map;
@@ -10,6 +11,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.cloud.stream.config.BindingHandlerAdvise.MappingsProvider;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.support.GenericApplicationContext;
 
 /** Beans of the binder in the application's own context: the prefix of defaults, and what has to stop before the connection. */
 @AutoConfiguration(after = NatsAutoConfiguration.class)
@@ -20,6 +22,16 @@ public final class NatsBinderAutoConfiguration {
         return () -> Map.of(
                 ConfigurationPropertyName.of("spring.cloud.stream.nats.bindings"),
                 ConfigurationPropertyName.of(NatsExtendedBindingProperties.DEFAULTS_PREFIX));
+    }
+
+    @Bean
+    static CountingFluxChannels natsBinderFluxChannels(GenericApplicationContext context) {
+        return new CountingFluxChannels(context);
+    }
+
+    @Bean
+    UnreadableElements natsBinderUnreadableElements() {
+        return new UnreadableElements();
     }
 
     @Bean

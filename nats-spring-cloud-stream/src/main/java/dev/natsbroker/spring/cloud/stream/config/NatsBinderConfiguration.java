@@ -3,12 +3,15 @@ package dev.natsbroker.spring.cloud.stream.config;
 import dev.natsbroker.autoconfigure.client.NatsProperties;
 import dev.natsbroker.autoconfigure.health.NatsHealthIndicator;
 import dev.natsbroker.spring.cloud.stream.NatsBinder;
+import dev.natsbroker.spring.cloud.stream.binding.BindingProblems;
+import dev.natsbroker.spring.cloud.stream.binding.BoundFunctions;
 import dev.natsbroker.spring.cloud.stream.inbound.InputBindings;
 import dev.natsbroker.spring.cloud.stream.outbound.OutputBindings;
 import dev.natsbroker.spring.cloud.stream.outbound.Unconfirmed;
 import dev.natsbroker.spring.cloud.stream.properties.NatsBinderProperties;
 import dev.natsbroker.spring.cloud.stream.properties.NatsExtendedBindingProperties;
 import dev.natsbroker.spring.cloud.stream.provisioning.NatsProvisioner;
+import dev.natsbroker.spring.cloud.stream.provisioning.WildcardInputs;
 import dev.natsbroker.spring.config.NatsListenerContainerFactory;
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.spring.core.JetStreamOperations;
@@ -21,10 +24,12 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.cloud.stream.binder.Binder;
 import org.springframework.cloud.stream.config.ConsumerEndpointCustomizer;
 import org.springframework.cloud.stream.config.ListenerContainerCustomizer;
 import org.springframework.cloud.stream.config.ProducerMessageHandlerCustomizer;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -41,13 +46,27 @@ import org.springframework.messaging.MessageHandler;
 @EnableConfigurationProperties({NatsBinderProperties.class, NatsExtendedBindingProperties.class})
 public class NatsBinderConfiguration {
 
+    private final BindingProblems problems = new BindingProblems();
+
+    @Bean
+    BindingProblems natsBinderProblems() {
+        return problems;
+    }
+
     @Bean
     NatsProvisioner natsBinderProvisioner(
             JetStreamOperations jetStream,
             NatsBinderProperties properties,
             NatsConnectionFactory connectionFactory,
-            ObjectProvider<TopologyProvisioner> declarations) {
-        return new NatsProvisioner(jetStream, properties, new ServerFirst(connectionFactory, declarations));
+            ObjectProvider<TopologyProvisioner> declarations,
+            NatsExtendedBindingProperties extensions,
+            ApplicationContext context) {
+        return new NatsProvisioner(
+                jetStream,
+                properties,
+                new ServerFirst(connectionFactory, declarations),
+                new WildcardInputs(new BoundFunctions(context), extensions),
+                problems);
     }
 
     @Bean
@@ -61,11 +80,13 @@ public class NatsBinderConfiguration {
             NatsExtendedBindingProperties properties,
             ObjectProvider<ListenerContainerCustomizer<NatsListenerContainer>> containerCustomizers,
             ObjectProvider<ConsumerEndpointCustomizer<MessageProducer>> consumerCustomizers,
-            ObjectProvider<ProducerMessageHandlerCustomizer<MessageHandler>> producerCustomizers) {
+            ObjectProvider<ProducerMessageHandlerCustomizer<MessageHandler>> producerCustomizers,
+            ApplicationContext context) {
+        BoundFunctions functions = new BoundFunctions(context);
         NatsBinder binder = new NatsBinder(
                 provisioner,
-                new InputBindings(listeners, registry, jetStream, provisioner),
-                new OutputBindings(nats, jetStream, unconfirmed),
+                new InputBindings(listeners, registry, jetStream, provisioner, functions, problems),
+                new OutputBindings(nats, jetStream, unconfirmed, functions),
                 properties);
         binder.setContainerCustomizer(
                 (NatsListenerContainer container, String destination, String group) -> containerCustomizers
@@ -91,8 +112,9 @@ public class NatsBinderConfiguration {
         static class IndicatorConfiguration {
 
             @Bean
-            NatsHealthIndicator natsBinderHealthIndicator(NatsConnectionFactory connectionFactory) {
-                return new NatsHealthIndicator(connectionFactory);
+            HealthIndicator natsBinderHealthIndicator(
+                    NatsConnectionFactory connectionFactory, BindingProblems problems) {
+                return new BinderHealthIndicator(new NatsHealthIndicator(connectionFactory), problems);
             }
         }
     }

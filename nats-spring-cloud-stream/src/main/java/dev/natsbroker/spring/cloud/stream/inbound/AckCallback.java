@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.cloud.stream.inbound;
 
 import dev.natsbroker.spring.listener.jetstream.Ack;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.integration.acks.AcknowledgmentCallback;
@@ -9,8 +10,13 @@ import org.springframework.integration.acks.AcknowledgmentCallback;
 final class AckCallback implements AcknowledgmentCallback {
     private static final Logger log = LoggerFactory.getLogger(AckCallback.class);
 
+    private static final Duration KEPT_DELAY = Duration.ofMinutes(1);
+
     private final Ack ack;
+    private final Thread receiver = Thread.currentThread();
     private volatile boolean auto;
+    private volatile boolean deletesTerminated;
+    private volatile boolean hasFailed;
 
     /** {@code auto} says whether the caller of the handler acknowledges after it. */
     AckCallback(Ack ack, boolean auto) {
@@ -23,8 +29,31 @@ final class AckCallback implements AcknowledgmentCallback {
         switch (status) {
             case ACCEPT -> ack.ack();
             case REQUEUE -> ack.nak();
-            case REJECT -> ack.term("rejected by the application");
+            case REJECT -> reject();
         }
+    }
+
+    /** Spring Cloud Stream rejects a polled message whose failure nobody has handled, and that may be the only copy. */
+    private void reject() {
+        if (hasFailed && deletesTerminated) {
+            ack.nak(KEPT_DELAY);
+        } else {
+            ack.term("rejected by the application");
+        }
+    }
+
+    /** Says whether the stream deletes a message that is terminated. */
+    void setDeletesTerminated(boolean value) {
+        deletesTerminated = value;
+    }
+
+    /** The last attempt to handle the message has failed. */
+    void failed() {
+        hasFailed = true;
+    }
+
+    boolean isOfCurrentThread() {
+        return receiver == Thread.currentThread();
     }
 
     @Override

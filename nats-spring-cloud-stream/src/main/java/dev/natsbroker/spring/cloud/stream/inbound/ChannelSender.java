@@ -1,6 +1,9 @@
 package dev.natsbroker.spring.cloud.stream.inbound;
 
+import dev.natsbroker.spring.cloud.stream.binding.OutputUnavailableException;
+import dev.natsbroker.spring.listener.jetstream.RetryLaterException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.retry.RetryException;
 import org.springframework.core.retry.RetryTemplate;
 import org.springframework.messaging.Message;
@@ -21,9 +24,20 @@ interface ChannelSender {
             try {
                 channel.accept(message);
             } catch (MessagingException e) {
-                throw exceptionOf(causeOf(e));
+                Throwable unavailable = unavailableOutputIn(e);
+                throw unavailable == null
+                        ? exceptionOf(causeOf(e))
+                        : new RetryLaterException(String.valueOf(unavailable.getMessage()), unavailable.getCause());
             }
         };
+    }
+
+    private static @Nullable Throwable unavailableOutputIn(Throwable failure) {
+        Throwable cause = failure;
+        while (cause != null && !(cause instanceof OutputUnavailableException)) {
+            cause = cause.getCause();
+        }
+        return cause;
     }
 
     /** What the application threw; the failure itself if it was something on the way there. */

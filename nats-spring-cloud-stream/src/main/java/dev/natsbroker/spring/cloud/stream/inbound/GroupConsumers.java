@@ -4,6 +4,7 @@ import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.cloud.stream.properties.NatsConsumerProperties;
 import dev.natsbroker.spring.cloud.stream.provisioning.InputDestination.Source;
 import dev.natsbroker.spring.cloud.stream.provisioning.NatsProvisioner;
+import dev.natsbroker.spring.cloud.stream.provisioning.TemporaryFailures;
 import dev.natsbroker.spring.config.JetStreamListenerEndpoint;
 import dev.natsbroker.spring.config.NatsListenerContainerFactory;
 import dev.natsbroker.spring.core.JetStreamOperations;
@@ -55,7 +56,10 @@ final class GroupConsumers {
         endpoint.setHandler((message, ack) -> {});
         JetStreamListenerContainer container = (JetStreamListenerContainer) factory.createContainer(endpoint);
         keep(consumer, container);
-        container.provision();
+        TemporaryFailures.retry(() -> {
+            container.provision();
+            return true;
+        });
     }
 
     /** Lets {@code container} create the binder's stream again if it is deleted. */

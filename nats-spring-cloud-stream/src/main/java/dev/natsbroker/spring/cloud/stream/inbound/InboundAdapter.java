@@ -1,24 +1,45 @@
 package dev.natsbroker.spring.cloud.stream.inbound;
 
+import dev.natsbroker.spring.cloud.stream.binding.BindingProblems;
+import dev.natsbroker.spring.cloud.stream.binding.OutputFailures;
 import dev.natsbroker.spring.config.NatsListenerContainerFactory;
 import dev.natsbroker.spring.config.NatsListenerEndpoint;
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.integration.core.Pausable;
 import org.springframework.integration.endpoint.MessageProducerSupport;
+import org.springframework.messaging.MessageChannel;
 
 /**
  * The listeners of an input binding and the channel that they send to. They are registered with the other listeners of the
  * application, which gives them metrics and events, from the binding's first start until it is unbound.
  */
 final class InboundAdapter extends MessageProducerSupport implements Pausable {
+    private static final Logger log = LoggerFactory.getLogger(InboundAdapter.class);
+    private static final long REVIEW_MILLIS = 200;
+
     private final NatsListenerEndpointRegistry registry;
     private final NatsListenerContainerFactory factory;
     private final String id;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final List<NatsListenerContainer> containers = new CopyOnWriteArrayList<>();
+    private final InputGuard guard;
+    private final BindingProblems problems;
+    /** Guards the pausing of the listeners, for which the application and the guard each have their reasons. */
+    private final ReentrantLock pausing = new ReentrantLock();
+
+    private boolean isPausedByApplication;
+    private boolean isPausedByGuard;
+    private @Nullable ScheduledFuture<?> reviews;
 
     /** Describes a listener that the adapter creates. */
     interface Listener {
@@ -33,10 +54,17 @@ final class InboundAdapter extends MessageProducerSupport implements Pausable {
     }
 
     /** An adapter without listeners, whose ids will be {@code id} or made of it. */
-    InboundAdapter(NatsListenerEndpointRegistry registry, NatsListenerContainerFactory factory, String id) {
+    InboundAdapter(
+            NatsListenerEndpointRegistry registry,
+            NatsListenerContainerFactory factory,
+            String id,
+            Map<String, MessageChannel> outputs,
+            BindingProblems problems) {
         this.registry = registry;
         this.factory = factory;
         this.id = id;
+        this.guard = new InputGuard(id, this::getRequiredOutputChannel, outputs);
+        this.problems = problems;
         setComponentName(id);
     }
 
@@ -45,9 +73,10 @@ final class InboundAdapter extends MessageProducerSupport implements Pausable {
         listeners.add(listener);
     }
 
-    /** Sends to the binding's channel. */
-    ChannelSender channel() {
-        return ChannelSender.of(this::sendMessage);
+    /** Sends to the binding's channel; see {@link InputGuard#guarding}. */
+    ChannelSender channel(boolean hasDeadLetters) {
+        return guard.guarding(
+                ChannelSender.of(message -> OutputFailures.rethrowFrom(() -> sendMessage(message))), hasDeadLetters);
     }
 
     @Override
@@ -56,10 +85,63 @@ final class InboundAdapter extends MessageProducerSupport implements Pausable {
             if (containers.isEmpty()) {
                 listeners.forEach(this::register);
             }
+            beginReviews();
             containers.forEach(container -> registry.start(container.getId()));
         } catch (RuntimeException e) {
+            endReviews();
             unregister();
             throw e;
+        }
+    }
+
+    /** Channels tell nobody when their subscribers change. */
+    private void beginReviews() {
+        whilePausing(() -> {
+            reviews = factory.getJetStream()
+                    .getScheduler()
+                    .scheduleWithFixedDelay(
+                            () -> whilePausing(this::review), REVIEW_MILLIS, REVIEW_MILLIS, TimeUnit.MILLISECONDS);
+            review();
+        });
+    }
+
+    private void endReviews() {
+        whilePausing(() -> {
+            if (reviews != null) {
+                reviews.cancel(false);
+                reviews = null;
+            }
+            problems.set(id, null);
+        });
+    }
+
+    private void review() {
+        if (reviews == null) {
+            return;
+        }
+        String obstacle = guard.obstacle();
+        if (problems.set(id, obstacle) && obstacle != null) {
+            log.error("Binding '{}' takes no messages: {}", id, obstacle);
+        }
+        if (isPausedByGuard != (obstacle != null)) {
+            isPausedByGuard = obstacle != null;
+            applyPause();
+        }
+    }
+
+    private void applyPause() {
+        containers.forEach(
+                isPausedByApplication || isPausedByGuard
+                        ? NatsListenerContainer::pause
+                        : NatsListenerContainer::resume);
+    }
+
+    private void whilePausing(Runnable change) {
+        pausing.lock();
+        try {
+            change.run();
+        } finally {
+            pausing.unlock();
         }
     }
 
@@ -76,6 +158,7 @@ final class InboundAdapter extends MessageProducerSupport implements Pausable {
 
     @Override
     protected void doStop() {
+        endReviews();
         containers.forEach(NatsListenerContainer::stop);
     }
 
@@ -90,12 +173,19 @@ final class InboundAdapter extends MessageProducerSupport implements Pausable {
 
     @Override
     public void pause() {
-        containers.forEach(NatsListenerContainer::pause);
+        setPaused(true);
     }
 
     @Override
     public void resume() {
-        containers.forEach(NatsListenerContainer::resume);
+        setPaused(false);
+    }
+
+    private void setPaused(boolean paused) {
+        whilePausing(() -> {
+            isPausedByApplication = paused;
+            applyPause();
+        });
     }
 
     @Override

@@ -49,7 +49,7 @@ final class InboundMessages {
     }
 
     /** Several messages of a stream as one, with the headers of each; payloads are read by the content type of the first. */
-    Message<List<Object>> ofBatch(List<io.nats.client.Message> messages, Ack ack) {
+    Message<List<Object>> ofBatch(List<io.nats.client.Message> messages, Ack ack, Map<String, Object> more) {
         BatchMessageBuilder batch = new BatchMessageBuilder();
         Map<String, Object> root = new HashMap<>(manual ? acknowledgement(ack) : Map.of());
         for (io.nats.client.Message message : messages) {
@@ -59,6 +59,7 @@ final class InboundMessages {
                 root.putIfAbsent(MessageHeaders.CONTENT_TYPE, own.get(MessageHeaders.CONTENT_TYPE));
             }
         }
+        root.putAll(more);
         root.forEach(batch::addRootHeader);
         return batch.build();
     }

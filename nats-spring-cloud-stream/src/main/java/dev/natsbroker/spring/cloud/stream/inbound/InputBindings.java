@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.cloud.stream.inbound;
 
+import dev.natsbroker.spring.cloud.stream.binding.BindingProblems;
+import dev.natsbroker.spring.cloud.stream.binding.BoundFunctions;
 import dev.natsbroker.spring.cloud.stream.properties.NatsConsumerProperties;
 import dev.natsbroker.spring.cloud.stream.provisioning.InputDestination;
 import dev.natsbroker.spring.cloud.stream.provisioning.NatsProvisioner;
@@ -30,13 +32,28 @@ public final class InputBindings {
     private final NatsListenerEndpointRegistry registry;
     private final JetStreamOperations jetStream;
     private final GroupConsumers consumers;
+    private final BoundFunctions functions;
+    private final BindingProblems problems;
+
+    /** Bindings that belong to no function, and whose problems are only logged. */
+    public InputBindings(
+            NatsListenerContainerFactory factory,
+            NatsListenerEndpointRegistry registry,
+            JetStreamOperations jetStream,
+            NatsProvisioner provisioner) {
+        this(factory, registry, jetStream, provisioner, BoundFunctions.none(), new BindingProblems());
+    }
 
     /** Bindings whose listeners are made by {@code factory} and known to {@code registry}. */
     public InputBindings(
             NatsListenerContainerFactory factory,
             NatsListenerEndpointRegistry registry,
             JetStreamOperations jetStream,
-            NatsProvisioner provisioner) {
+            NatsProvisioner provisioner,
+            BoundFunctions functions,
+            BindingProblems problems) {
+        this.functions = functions;
+        this.problems = problems;
         this.factory = factory;
         this.registry = registry;
         this.jetStream = jetStream;
@@ -61,12 +78,12 @@ public final class InputBindings {
             Consumer<NatsListenerContainer> customizer) {
         InboundAdapter adapter = newAdapter(destination, properties);
         if (properties.getExtension().isCore()) {
-            addCoreListeners(adapter, destination, group, properties, atOnce(adapter.channel(), failures));
+            addCoreListeners(adapter, destination, group, properties, atOnce(adapter.channel(false), failures));
             return adapter;
         }
         AckMode ackMode = settings(properties.getExtension()).ackMode();
         InboundMessages messages = new InboundMessages(properties.getHeaderMode(), ackMode == AckMode.MANUAL);
-        ChannelSender channel = adapter.channel();
+        ChannelSender channel = adapter.channel(deadLetterSubject(properties.getExtension()) != null);
         if (ackMode == AckMode.NONE) {
             channel = atOnce(channel, failures);
         } else if (failures.isOwn()) {
@@ -82,7 +99,12 @@ public final class InputBindings {
 
     private InboundAdapter newAdapter(InputDestination destination, ConsumerProperties properties) {
         @Nullable String binding = properties.getBindingName();
-        return new InboundAdapter(registry, factory, binding == null ? destination.name() : binding);
+        return new InboundAdapter(
+                registry,
+                factory,
+                binding == null ? destination.name() : binding,
+                functions.outputsOf(binding),
+                problems);
     }
 
     private static void addCoreListeners(
@@ -139,7 +161,7 @@ public final class InputBindings {
             BeanFactory beanFactory) {
         if (properties.getExtension().isCore()) {
             InboundAdapter adapter = newAdapter(destination, properties);
-            addCoreListeners(adapter, destination, group, properties, adapter.channel());
+            addCoreListeners(adapter, destination, group, properties, adapter.channel(false));
             adapter.setBeanFactory(beanFactory);
             return new PolledCoreSource(adapter);
         }

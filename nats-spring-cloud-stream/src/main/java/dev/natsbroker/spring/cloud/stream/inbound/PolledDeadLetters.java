@@ -28,10 +28,7 @@ public final class PolledDeadLetters implements MessageHandler {
         if (!(message instanceof ErrorMessage error)) {
             return;
         }
-        Message<?> failed = error.getOriginalMessage();
-        if (failed == null && error.getPayload() instanceof MessagingException failure) {
-            failed = failure.getFailedMessage();
-        }
+        Message<?> failed = PolledFailures.failedMessageOf(error);
         if (failed == null
                 || !(failed.getHeaders().get(NatsHeaders.NATIVE_MESSAGE) instanceof io.nats.client.Message polled)) {
             throw new MessagingException(

@@ -38,6 +38,11 @@ final class PolledMessages {
         inWork.add(message);
     }
 
+    /** A thread that polls again has left its last message unsettled only if that could not be converted; the server delivers it again. */
+    void forgetThoseOfCurrentThread() {
+        inWork.removeIf(AckCallback::isOfCurrentThread);
+    }
+
     private void signal() {
         inWork.removeIf(message -> !message.signalProgress());
     }

@@ -6,6 +6,7 @@ import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.ReceivedMessage;
 import dev.natsbroker.spring.listener.jetstream.Ack;
 import dev.natsbroker.spring.listener.jetstream.JetStreamInboundMessage;
+import io.nats.client.api.RetentionPolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ final class PolledSource implements MessageSource<byte[]>, Lifecycle {
     private final PolledMessages inWork;
     private final InboundMessages messages;
     private volatile boolean running;
+    private volatile boolean deletesTerminated;
 
     PolledSource(
             GroupConsumer consumer,
@@ -54,6 +56,12 @@ final class PolledSource implements MessageSource<byte[]>, Lifecycle {
                 .getConsumerInfo(consumer.stream(), consumer.name())
                 .getConsumerConfiguration()
                 .getAckWait());
+        deletesTerminated = jetStream.execute(connection -> connection
+                        .jetStreamManagement()
+                        .getStreamInfo(consumer.stream())
+                        .getConfiguration()
+                        .getRetentionPolicy()
+                != RetentionPolicy.Limits);
         inWork.begin(ackWait == null ? SERVERS_ACK_WAIT : ackWait);
     }
 
@@ -74,6 +82,7 @@ final class PolledSource implements MessageSource<byte[]>, Lifecycle {
         if (!running) {
             return null;
         }
+        inWork.forgetThoseOfCurrentThread();
         List<ReceivedMessage<byte[]>> fetched = fetch();
         return fetched.isEmpty() ? null : message(fetched.get(0).getMessage());
     }
@@ -95,6 +104,7 @@ final class PolledSource implements MessageSource<byte[]>, Lifecycle {
     private Message<byte[]> message(io.nats.client.Message fetched) {
         Ack ack = Ack.of(fetched, CONFIRM_TIMEOUT);
         AckCallback callback = new AckCallback(ack, true);
+        callback.setDeletesTerminated(deletesTerminated);
         inWork.add(callback);
         return messages.of(
                 new JetStreamInboundMessage(fetched, null, ack),

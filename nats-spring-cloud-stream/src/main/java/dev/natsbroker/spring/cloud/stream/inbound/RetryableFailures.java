@@ -23,7 +23,7 @@ record RetryableFailures(Map<Class<? extends Throwable>, Boolean> exceptions, bo
             if (said != null) {
                 return said;
             }
-            if (cause instanceof MessageConversionException) {
+            if (cause instanceof MessageConversionException || cause instanceof FunctionEndedException) {
                 // it would fail the same way again
                 return false;
             }

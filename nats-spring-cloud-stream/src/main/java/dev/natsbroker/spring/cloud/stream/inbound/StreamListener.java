@@ -35,7 +35,7 @@ record StreamListener(
         JetStreamListenerEndpoint endpoint = consumer.endpoint(listenerId);
         endpoint.setSettings(this::applyTo);
         if (binding.isBatchMode()) {
-            endpoint.setBatchHandler((received, ack) -> channel.send(messages.ofBatch(received, ack)));
+            endpoint.setBatchHandler((received, ack) -> UnreadableElements.send(received, ack, messages, channel));
         } else {
             endpoint.setHandler((received, ack) -> channel.send(messages.of(received, ack)));
         }

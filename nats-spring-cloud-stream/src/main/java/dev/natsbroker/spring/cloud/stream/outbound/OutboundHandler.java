@@ -1,31 +1,87 @@
 package dev.natsbroker.spring.cloud.stream.outbound;
 
+import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.cloud.stream.binding.OutputFailures;
+import dev.natsbroker.spring.cloud.stream.binding.OutputUnavailableException;
 import dev.natsbroker.spring.cloud.stream.headers.HeaderMapper;
+import dev.natsbroker.spring.core.ConnectionStoppedException;
+import dev.natsbroker.spring.core.JetStreamFailures;
+import dev.natsbroker.spring.core.NoRespondersException;
 import io.nats.client.impl.Headers;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.cloud.stream.binder.BinderHeaders;
 import org.springframework.integration.handler.AbstractMessageHandler;
 import org.springframework.integration.support.management.ManageableLifecycle;
 import org.springframework.messaging.Message;
 
 /** Publishes the messages of an output binding. Thread-safe. */
 final class OutboundHandler extends AbstractMessageHandler implements ManageableLifecycle {
+    private static final Logger log = LoggerFactory.getLogger(OutboundHandler.class);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+
     private final OutboundSubject subject;
     private final boolean mapsHeaders;
     private final Publisher publisher;
+    private final boolean isReactive;
     private final HeaderMapper headers = new HeaderMapper();
     private volatile boolean running;
 
-    OutboundHandler(OutboundSubject subject, boolean mapsHeaders, Publisher publisher) {
+    /** @param isReactive whether its messages come from a flux, for which it waits while a stream is unavailable */
+    OutboundHandler(OutboundSubject subject, boolean mapsHeaders, Publisher publisher, boolean isReactive) {
+        this.isReactive = isReactive;
         this.subject = subject;
         this.mapsHeaders = mapsHeaders;
         this.publisher = publisher;
     }
 
+    /** How the channel of a reactive function calls it. An exception would end that subscription, and reach no sender. */
+    @Override
+    public void onNext(Message<?> message) {
+        try {
+            super.onNext(message);
+        } catch (RuntimeException e) {
+            if (!OutputFailures.note(e)) {
+                log.error("A result of a reactive function is not published to '{}'", subject.destination(), e);
+            }
+        }
+    }
+
     @Override
     protected void handleMessageInternal(Message<?> message) {
-        publisher.publish(
-                subject.of(message.getHeaders()),
-                mapsHeaders ? headers.toNats(message.getHeaders()) : new Headers(),
-                message);
+        String to = subject.of(message.getHeaders());
+        while (true) {
+            try {
+                publisher.publish(to, mapsHeaders ? headers.toNats(message.getHeaders()) : new Headers(), message);
+                return;
+            } catch (NatsException e) {
+                if (!isUnavailable(e, message)) {
+                    throw e;
+                }
+                if (!isReactive || e instanceof ConnectionStoppedException || !awaitRetry(to, e)) {
+                    throw new OutputUnavailableException(message, to, e);
+                }
+            }
+        }
+    }
+
+    /** No stream answers while there is an election, but also for a wrong subject, which only a message can bring. */
+    private static boolean isUnavailable(NatsException failure, Message<?> message) {
+        return JetStreamFailures.isTemporary(failure)
+                || (failure.getCause() instanceof NoRespondersException
+                        && !message.getHeaders().containsKey(BinderHeaders.TARGET_DESTINATION));
+    }
+
+    private boolean awaitRetry(String to, NatsException failure) {
+        log.warn("Publishing to '{}' is tried again after {}: {}", to, RETRY_INTERVAL, failure.getMessage());
+        try {
+            Thread.sleep(RETRY_INTERVAL.toMillis());
+            return running;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.cloud.stream.outbound;
 
+import dev.natsbroker.spring.cloud.stream.binding.BoundFunctions;
 import dev.natsbroker.spring.cloud.stream.properties.NatsProducerProperties;
 import dev.natsbroker.spring.cloud.stream.provisioning.OutputDestination;
 import dev.natsbroker.spring.core.JetStreamOperations;
@@ -20,9 +21,17 @@ public final class OutputBindings {
     private final NatsOperations nats;
     private final JetStreamOperations jetStream;
     private final Unconfirmed unconfirmed;
+    private final BoundFunctions functions;
+
+    /** Bindings that belong to no function. */
+    public OutputBindings(NatsOperations nats, JetStreamOperations jetStream, Unconfirmed unconfirmed) {
+        this(nats, jetStream, unconfirmed, BoundFunctions.none());
+    }
 
     /** Bindings that publish by these. */
-    public OutputBindings(NatsOperations nats, JetStreamOperations jetStream, Unconfirmed unconfirmed) {
+    public OutputBindings(
+            NatsOperations nats, JetStreamOperations jetStream, Unconfirmed unconfirmed, BoundFunctions functions) {
+        this.functions = functions;
         this.nats = nats;
         this.jetStream = jetStream;
         this.unconfirmed = unconfirmed;
@@ -45,7 +54,8 @@ public final class OutputBindings {
         OutboundHandler handler = new OutboundHandler(
                 new OutboundSubject(destination, properties.isPartitioned()),
                 properties.getHeaderMode() != HeaderMode.none,
-                publisher);
+                publisher,
+                functions.isReactive(properties.getBindingName()));
         handler.setComponentName(destination.subject());
         return handler;
     }

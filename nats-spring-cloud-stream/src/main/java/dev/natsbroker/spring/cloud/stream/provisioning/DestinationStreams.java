@@ -1,20 +1,29 @@
 package dev.natsbroker.spring.cloud.stream.provisioning;
 
 import dev.natsbroker.spring.cloud.stream.properties.NatsBinderProperties;
+import dev.natsbroker.spring.core.ConnectionCallback;
+import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.topology.Provision;
 import dev.natsbroker.spring.topology.StreamProvisioning;
 import io.nats.client.Connection;
+import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.api.StreamInfo;
+import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.cloud.stream.provisioning.ProvisioningException;
 
 /** Finds the streams that have the subjects of destinations, and creates missing ones. Its calls block. Thread-safe. */
 final class DestinationStreams {
+    private static final Logger log = LoggerFactory.getLogger(DestinationStreams.class);
+
     private final JetStreamOperations jetStream;
     private final NatsBinderProperties.Stream defaults;
 
@@ -29,11 +38,52 @@ final class DestinationStreams {
      * @throws ProvisioningException if there is none and it may not be created, or it is not clear which one is meant
      */
     String require(StreamWish wish) {
+        return TemporaryFailures.retry(() -> findOrCreate(wish));
+    }
+
+    /**
+     * The same for an output whose subject an input of the application reads by a wildcard.
+     *
+     * @throws ProvisioningException also if the subject would get a stream which that input does not read
+     */
+    String requireWithin(StreamWish output, StreamWish input) {
+        if (output.named() == null
+                && output.mayCreate()
+                && TemporaryFailures.retry(() -> having(output)).isEmpty()) {
+            String read = require(input);
+            if (TemporaryFailures.retry(() -> having(output)).isEmpty()) {
+                throw new ProvisioningException(
+                        "No stream has destination '" + output.subject() + "', and the input binding of '"
+                                + input.subject() + "' would miss a new one, because it reads stream '" + read
+                                + "'; add the subject to that stream");
+            }
+        }
+        return require(output);
+    }
+
+    private List<String> having(StreamWish wish) {
+        return ask(wish, connection -> connection.jetStreamManagement().getStreamNames(wish.subject()));
+    }
+
+    /** Tells a missing answer, which may pass, from a server without JetStream. */
+    private <T> T ask(StreamWish wish, ConnectionCallback<T> request) {
+        return jetStream.execute(connection -> {
+            try {
+                return request.doWith(connection);
+            } catch (IOException e) {
+                throw JetStreamFailures.unanswered("Looking for the stream of '" + wish.subject() + "'", connection, e);
+            }
+        });
+    }
+
+    private String findOrCreate(StreamWish wish) {
         if (wish.named() != null && wish.provision() == Provision.NONE) {
             return wish.named();
         }
-        List<String> having =
-                jetStream.execute(connection -> connection.jetStreamManagement().getStreamNames(wish.subject()));
+        List<String> having = having(wish);
+        if (wish.named() == null && having.size() == 1 && !wish.letters() && wish.hasWildcards()) {
+            ask(wish, connection -> widen(connection, having.get(0), wish));
+        }
         if (wish.named() == null ? having.size() == 1 : having.contains(wish.named())) {
             return wish.named() == null ? having.get(0) : wish.named();
         }
@@ -50,6 +100,28 @@ final class DestinationStreams {
         }
         jetStream.execute(connection -> provision(connection, wish));
         return wish.name();
+    }
+
+    /** A stream that the binder has made for one output gets all subjects of the input, or later outputs would get streams that it does not read. */
+    private StreamConfiguration widen(Connection connection, String name, StreamWish wish)
+            throws IOException, JetStreamApiException {
+        JetStreamManagement streams = connection.jetStreamManagement();
+        StreamConfiguration existing = streams.getStreamInfo(name).getConfiguration();
+        List<String> subjects = existing.getSubjects();
+        if (subjects.size() != 1
+                || !name.equals(Names.stream(subjects.get(0)))
+                || !WildcardInputs.covers(wish.subject(), subjects.get(0))) {
+            return existing;
+        }
+        if (!wish.mayCreate()) {
+            log.warn("Destination '{}' is read from stream '{}', which has only {}", wish.subject(), name, subjects);
+            return existing;
+        }
+        log.info("Stream '{}' gets the subjects '{}' of an input binding", name, wish.subject());
+        return streams.updateStream(StreamConfiguration.builder(existing)
+                        .subjects(wish.subject())
+                        .build())
+                .getConfiguration();
     }
 
     private static ProvisioningException elsewhere(StreamWish wish, List<String> having) {

@@ -1,7 +1,10 @@
 package dev.natsbroker.spring.cloud.stream.provisioning;
 
+import dev.natsbroker.spring.cloud.stream.binding.BindingProblems;
+import dev.natsbroker.spring.cloud.stream.binding.BoundFunctions;
 import dev.natsbroker.spring.cloud.stream.properties.NatsBinderProperties;
 import dev.natsbroker.spring.cloud.stream.properties.NatsConsumerProperties;
+import dev.natsbroker.spring.cloud.stream.properties.NatsExtendedBindingProperties;
 import dev.natsbroker.spring.cloud.stream.properties.NatsProducerProperties;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
@@ -9,6 +12,7 @@ import dev.natsbroker.spring.topology.Provision;
 import io.nats.client.api.StreamConfiguration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.stream.binder.ExtendedConsumerProperties;
 import org.springframework.cloud.stream.binder.ExtendedProducerProperties;
@@ -26,13 +30,32 @@ public final class NatsProvisioner
     private final DestinationStreams streams;
     private final Provision provision;
     private final Runnable first;
+    private final WildcardInputs wildcardInputs;
+    private final BindingProblems problems;
+
+    /** A provisioner that knows of no other bindings. */
+    public NatsProvisioner(JetStreamOperations jetStream, NatsBinderProperties properties, Runnable first) {
+        this(
+                jetStream,
+                properties,
+                first,
+                new WildcardInputs(BoundFunctions.none(), new NatsExtendedBindingProperties()),
+                new BindingProblems());
+    }
 
     /**
      * A provisioner.
      *
      * @param first called before each look at the server, for what has to be there by then
      */
-    public NatsProvisioner(JetStreamOperations jetStream, NatsBinderProperties properties, Runnable first) {
+    public NatsProvisioner(
+            JetStreamOperations jetStream,
+            NatsBinderProperties properties,
+            Runnable first,
+            WildcardInputs wildcardInputs,
+            BindingProblems problems) {
+        this.wildcardInputs = wildcardInputs;
+        this.problems = problems;
         this.streams = new DestinationStreams(jetStream, properties.getStream());
         this.provision = properties.getProvision();
         this.first = first;
@@ -60,11 +83,25 @@ public final class NatsProvisioner
         StreamWish wish = properties.isPartitioned()
                 ? StreamWish.ofPartition(name, 0, extension.getStream(), allowed)
                 : StreamWish.of(name, extension.getStream(), allowed);
-        return new OutputDestination(name, streams.require(wish));
+        StreamWish input = wildcardInputs.covering(wish.subjects(), properties.getBindingName(), provision);
+        return new OutputDestination(name, input == null ? streams.require(wish) : streams.requireWithin(wish, input));
     }
 
     @Override
     public ConsumerDestination provisionConsumerDestination(
+            String name, @Nullable String group, ExtendedConsumerProperties<NatsConsumerProperties> properties) {
+        String binding = Objects.requireNonNullElse(properties.getBindingName(), name);
+        try {
+            InputDestination destination = input(name, group, properties);
+            problems.set(binding, null);
+            return destination;
+        } catch (RuntimeException e) { // Spring Cloud Stream only logs it, and tries again later
+            problems.set(binding, "it is not bound: " + e.getMessage());
+            throw e;
+        }
+    }
+
+    private InputDestination input(
             String name, @Nullable String group, ExtendedConsumerProperties<NatsConsumerProperties> properties) {
         String[] destinations =
                 properties.isMultiplex() ? StringUtils.commaDelimitedListToStringArray(name) : new String[] {name};
@@ -140,7 +177,7 @@ public final class NatsProvisioner
             throw new ProvisioningException("Destination '" + destination
                     + "' has placeholders, which only annotated listeners have; use the wildcards * and > to receive");
         }
-        if (!wildcards && destination.matches("(.*\\.)?[*>](\\..*)?")) {
+        if (!wildcards && StreamWish.hasWildcards(destination)) {
             throw new ProvisioningException("Destination '" + destination
                     + "' has wildcards; only input bindings that are not partitioned can have them");
         }

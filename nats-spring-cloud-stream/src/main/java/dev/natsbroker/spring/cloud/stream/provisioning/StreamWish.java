@@ -44,6 +44,14 @@ record StreamWish(
         return named == null ? Names.stream(destination) : named;
     }
 
+    boolean hasWildcards() {
+        return hasWildcards(subject);
+    }
+
+    static boolean hasWildcards(String subject) {
+        return subject.matches("(.*\\.)?[*>](\\..*)?");
+    }
+
     boolean mayCreate() {
         return provision == Provision.CREATE || provision == Provision.UPDATE;
     }

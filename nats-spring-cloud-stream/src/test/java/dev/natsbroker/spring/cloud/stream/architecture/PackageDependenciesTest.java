@@ -31,6 +31,8 @@ class PackageDependenciesTest {
                 .definedBy(BASE + ".headers")
                 .layer("provisioning")
                 .definedBy(BASE + ".provisioning")
+                .layer("binding")
+                .definedBy(BASE + ".binding")
                 .layer("properties")
                 .definedBy(BASE + ".properties")
                 .whereLayer("config")
@@ -45,6 +47,8 @@ class PackageDependenciesTest {
                 .mayOnlyBeAccessedByLayers("inbound", "outbound")
                 .whereLayer("provisioning")
                 .mayOnlyBeAccessedByLayers("config", "binder", "inbound", "outbound")
+                .whereLayer("binding")
+                .mayNotAccessAnyLayer()
                 .ensureAllClassesAreContainedInArchitecture()
                 .check(MODULE);
     }

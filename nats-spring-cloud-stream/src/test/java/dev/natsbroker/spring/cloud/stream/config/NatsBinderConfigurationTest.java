@@ -3,7 +3,6 @@ package dev.natsbroker.spring.cloud.stream.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.autoconfigure.client.NatsAutoConfiguration;
-import dev.natsbroker.autoconfigure.health.NatsHealthIndicator;
 import dev.natsbroker.spring.cloud.stream.NatsBinder;
 import dev.natsbroker.spring.cloud.stream.outbound.Unconfirmed;
 import dev.natsbroker.spring.cloud.stream.properties.NatsConsumerProperties;
@@ -31,7 +30,7 @@ class NatsBinderConfigurationTest {
     @Test
     void shouldUseTheConnectionOfTheApplicationAbove() {
         application.run(above -> binder().withParent(above).run(context -> {
-            assertThat(context).hasSingleBean(NatsBinder.class).hasSingleBean(NatsHealthIndicator.class);
+            assertThat(context).hasSingleBean(NatsBinder.class).hasSingleBean(BinderHealthIndicator.class);
             assertThat(context.getBeanFactory().getBeanNamesForType(NatsConnectionFactory.class))
                     .isEmpty();
             assertThat(context.getBean(NatsConnectionFactory.class))

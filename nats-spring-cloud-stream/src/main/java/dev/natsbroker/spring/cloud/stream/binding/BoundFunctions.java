@@ -1,0 +1,67 @@
+package dev.natsbroker.spring.cloud.stream.binding;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.cloud.function.context.FunctionCatalog;
+import org.springframework.cloud.function.context.catalog.SimpleFunctionRegistry.FunctionInvocationWrapper;
+import org.springframework.cloud.stream.config.BindingServiceProperties;
+import org.springframework.cloud.stream.function.BindableFunctionProxyFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.messaging.MessageChannel;
+
+/**
+ * The functions of the application, as Spring Cloud Stream has connected them to bindings. Thread-safe.
+ *
+ * @param context that of the binder
+ */
+public record BoundFunctions(ApplicationContext context) {
+
+    private static final String OUTER_CONTEXT = "outerContext";
+
+    /** Of an application without functions. */
+    public static BoundFunctions none() {
+        GenericApplicationContext empty = new GenericApplicationContext();
+        empty.refresh();
+        return new BoundFunctions(empty);
+    }
+
+    /** The channels to which the function of an input binding sends its results, by the names of their bindings. */
+    public Map<String, MessageChannel> outputsOf(@Nullable String input) {
+        Map<String, MessageChannel> channels = new TreeMap<>();
+        functions()
+                .filter(function -> input != null && function.getInputs().contains(input))
+                .flatMap(function -> function.getOutputs().stream())
+                .forEach(output -> channels.put(output, application().getBean(output, MessageChannel.class)));
+        return channels;
+    }
+
+    /** Whether an output binding belongs to a function of a {@code Flux}, which cannot be given a result back. */
+    public boolean isReactive(@Nullable String output) {
+        return functions()
+                .filter(function -> output != null && function.getOutputs().contains(output))
+                .anyMatch(function ->
+                        application().getBean(FunctionCatalog.class).lookup(function.getFunctionDefinition())
+                                        instanceof FunctionInvocationWrapper found
+                                && found.isOutputTypePublisher());
+    }
+
+    /** The common properties of all bindings; null for a binder without the rest of Spring Cloud Stream. */
+    public @Nullable BindingServiceProperties properties() {
+        return application().getBeanProvider(BindingServiceProperties.class).getIfAvailable();
+    }
+
+    private Stream<BindableFunctionProxyFactory> functions() {
+        return BeanFactoryUtils.beansOfTypeIncludingAncestors(application(), BindableFunctionProxyFactory.class)
+                .values()
+                .stream();
+    }
+
+    /** The context of a binder with an environment of its own has no parent. */
+    private ApplicationContext application() {
+        return context.containsBean(OUTER_CONTEXT) ? context.getBean(OUTER_CONTEXT, ApplicationContext.class) : context;
+    }
+}

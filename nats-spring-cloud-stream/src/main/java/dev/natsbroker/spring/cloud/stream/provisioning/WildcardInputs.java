@@ -1,0 +1,62 @@
+package dev.natsbroker.spring.cloud.stream.provisioning;
+
+import dev.natsbroker.spring.cloud.stream.binding.BoundFunctions;
+import dev.natsbroker.spring.cloud.stream.properties.NatsConsumerProperties;
+import dev.natsbroker.spring.cloud.stream.properties.NatsExtendedBindingProperties;
+import dev.natsbroker.spring.topology.Provision;
+import java.util.Objects;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cloud.stream.config.BindingProperties;
+import org.springframework.cloud.stream.config.BindingServiceProperties;
+import org.springframework.util.StringUtils;
+
+/**
+ * The application's input bindings whose destinations have wildcards. Each reads one stream, so outputs, which are bound first, must not make
+ * streams of their own for its subjects. Thread-safe.
+ *
+ * @param functions knows the common properties of the bindings
+ * @param extensions those of this binder
+ */
+public record WildcardInputs(BoundFunctions functions, NatsExtendedBindingProperties extensions) {
+
+    /** The stream that an input of the same binder needs for this subject of an output; null if there is no such input. */
+    @Nullable
+    StreamWish covering(String subject, @Nullable String output, Provision byDefault) {
+        BindingServiceProperties all = functions.properties();
+        if (all == null) {
+            return null;
+        }
+        String binder = output == null ? null : all.getBinder(output);
+        for (String name : new TreeSet<>(all.getBindings().keySet())) {
+            BindingProperties binding = all.getBindingProperties(name);
+            for (String destination : StringUtils.tokenizeToStringArray(binding.getDestination(), ",")) {
+                if (Objects.equals(binding.getBinder(), binder) && covers(destination, subject)) {
+                    NatsConsumerProperties input = extensions.getExtendedConsumerProperties(name);
+                    if (!input.isCore() && input.getProvision() != Provision.NONE) {
+                        return StreamWish.of(
+                                destination,
+                                input.getStream(),
+                                Objects.requireNonNullElse(input.getProvision(), byDefault));
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Whether a destination has wildcards that match all of a subject, which may have some, too, and more. */
+    static boolean covers(String destination, String subject) {
+        String[] wide = destination.split("\\.", -1);
+        String[] narrow = subject.split("\\.", -1);
+        for (int i = 0; i < Math.min(wide.length, narrow.length); i++) {
+            if (wide[i].equals(">")) {
+                return !destination.equals(subject);
+            }
+            if (narrow[i].equals(">") || !(wide[i].equals("*") || wide[i].equals(narrow[i]))) {
+                return false;
+            }
+        }
+        return wide.length == narrow.length && !destination.equals(subject);
+    }
+}
