@@ -2,9 +2,12 @@ package dev.natsbroker.spring.modulith;
 
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.StreamMessageSpec;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.expression.BeanFactoryResolver;
@@ -23,6 +26,8 @@ import org.springframework.util.Assert;
 /** Publishes events to streams; a publication is complete when the stream has stored the message. Thread-safe. */
 final class JetStreamTransport implements EventExternalizationTransport {
     private static final ParserContext TEMPLATE = new TemplateParserContext();
+    /** Blanks, control characters, and a wildcard as the whole token. */
+    private static final Pattern NOT_IN_A_TOKEN = Pattern.compile("[ \\p{Cntrl}]|^[*>]\\z");
 
     private final ExpressionParser parser = new SpelExpressionParser();
     private final EventExternalizationConfiguration configuration;
@@ -55,7 +60,19 @@ final class JetStreamTransport implements EventExternalizationTransport {
         String subject = evaluate(target.getTarget(), payload);
         Assert.state(subject != null, () -> "Target '" + target.getTarget() + "' of event " + payload + " is null");
         String key = target.getKey() == null ? null : evaluate(target.getKey(), payload);
-        return key == null || key.isEmpty() ? subject : subject + "." + key;
+        return publishable(key == null || key.isEmpty() ? subject : subject + "." + key);
+    }
+
+    /** Values of an event may hold what a subject cannot, and such a publication would never complete. */
+    private static String publishable(String subject) {
+        return Arrays.stream(subject.split("\\.", -1))
+                .map(token -> token.isEmpty()
+                        ? "_"
+                        : NOT_IN_A_TOKEN
+                                .matcher(token)
+                                .replaceAll(found ->
+                                        "%%%02X".formatted((int) found.group().charAt(0))))
+                .collect(Collectors.joining("."));
     }
 
     /**

@@ -19,6 +19,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -152,6 +154,14 @@ class EventExternalizationTest {
         assertThat(paid.header("Tenant")).isEqualTo(TENANT.toString());
         assertThat(paid.header("Tags")).isEqualTo("a");
         assertThat(published("orders.address").text()).isEqualTo("{\"kind\":\"address\"}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"New Zealand,New%20Zealand", "'a\tb',a%09b", "*,%2A", "a*,a*", "'',_", "St. Lucia,St.%20Lucia"})
+    void shouldEscapeWhatASubjectCannotHold(String country, String tokens) {
+        publish(new Paid("8", country));
+
+        assertThat(published("orders.paid.>").subject()).isEqualTo("orders.paid." + tokens + ".8");
     }
 
     @Test
