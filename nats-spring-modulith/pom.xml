@@ -35,6 +35,11 @@
     </dependency>
     <dependency>
       <groupId>dev.natsbroker</groupId>
+      <artifactId>nats-spring-cloud-stream</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.natsbroker</groupId>
       <artifactId>nats-broker-test</artifactId>
       <scope>test</scope>
     </dependency>
