@@ -46,11 +46,9 @@ import org.springframework.messaging.MessageHandler;
 @EnableConfigurationProperties({NatsBinderProperties.class, NatsExtendedBindingProperties.class})
 public class NatsBinderConfiguration {
 
-    private final BindingProblems problems = new BindingProblems();
-
     @Bean
     BindingProblems natsBinderProblems() {
-        return problems;
+        return new BindingProblems();
     }
 
     @Bean
@@ -60,7 +58,8 @@ public class NatsBinderConfiguration {
             NatsConnectionFactory connectionFactory,
             ObjectProvider<TopologyProvisioner> declarations,
             NatsExtendedBindingProperties extensions,
-            ApplicationContext context) {
+            BindingProblems problems,
+ ApplicationContext context) {
         return new NatsProvisioner(
                 jetStream,
                 properties,
@@ -81,7 +80,8 @@ public class NatsBinderConfiguration {
             ObjectProvider<ListenerContainerCustomizer<NatsListenerContainer>> containerCustomizers,
             ObjectProvider<ConsumerEndpointCustomizer<MessageProducer>> consumerCustomizers,
             ObjectProvider<ProducerMessageHandlerCustomizer<MessageHandler>> producerCustomizers,
-            ApplicationContext context) {
+            BindingProblems problems,
+ ApplicationContext context) {
         BoundFunctions functions = new BoundFunctions(context);
         NatsBinder binder = new NatsBinder(
                 provisioner,

@@ -90,7 +90,8 @@ public final class NatsProvisioner
     @Override
     public ConsumerDestination provisionConsumerDestination(
             String name, @Nullable String group, ExtendedConsumerProperties<NatsConsumerProperties> properties) {
-        String binding = Objects.requireNonNullElse(properties.getBindingName(), name);
+        // A binding with several destinations is bound for each of them.
+ String binding = Objects.requireNonNullElse(properties.getBindingName(), "input") + " (" + name + ")";
         try {
             InputDestination destination = input(name, group, properties);
             problems.set(binding, null);
