@@ -2,7 +2,9 @@ package dev.natsbroker.spring.transaction;
 
 import io.nats.client.Message;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -16,6 +18,10 @@ final class AfterCommit implements TransactionSynchronization {
     private final MessagePort port;
     private final PublishFailureListener listener;
     private final List<Message> messages = new ArrayList<>();
+
+    /** How many messages there were when a savepoint was set. */
+    private final Map<Object, Integer> savepoints = new IdentityHashMap<>();
+
     private int published;
 
     AfterCommit(Object key, MessagePort port, PublishFailureListener listener) {
@@ -37,6 +43,18 @@ final class AfterCommit implements TransactionSynchronization {
     @Override
     public void resume() {
         TransactionSynchronizationManager.bindResource(key, this);
+    }
+
+    @Override
+    public void savepoint(Object savepoint) {
+        savepoints.put(savepoint, messages.size());
+    }
+
+    /** A savepoint that is not known was set before the first message, which registered this synchronization. */
+    @Override
+    public void savepointRollback(Object savepoint) {
+        int kept = Math.min(savepoints.getOrDefault(savepoint, 0), messages.size());
+        messages.subList(kept, messages.size()).clear();
     }
 
     /** What other synchronizations publish after the commit comes at the end of the list and is sent too. */

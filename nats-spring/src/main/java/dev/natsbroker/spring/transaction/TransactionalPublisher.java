@@ -11,7 +11,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /**
  * Publishes when the current Spring transaction has committed, in the order of the calls, and not at all if it rolls back.
- * Without a transaction it publishes at once.
+ * A rollback to a savepoint, as of a {@code NESTED} transaction, drops what was published since then. Without a transaction it
+ * publishes at once.
  *
  * <p>Payloads are converted when {@code publish} is called: what cannot be converted still fails the transaction, and later
  * changes to an object do not show.

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.messaging.support.MessageBuilder;
+import org.springframework.transaction.SavepointManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
@@ -50,13 +51,30 @@ class TransactionalPublisherTest {
         connection.flush(LIMIT);
     }
 
+    private static final class EmptySavepoints implements SavepointManager {
+        @Override
+        public Object createSavepoint() {
+            return new Object();
+        }
+
+        @Override
+        public void rollbackToSavepoint(Object savepoint) {}
+
+        @Override
+        public void releaseSavepoint(Object savepoint) {}
+    }
+
     /** Transactions about nothing. */
     private static final class EmptyTransactions extends AbstractPlatformTransactionManager {
         private static final long serialVersionUID = 1L;
 
+        EmptyTransactions() {
+            setNestedTransactionAllowed(true);
+        }
+
         @Override
         protected Object doGetTransaction() {
-            return new Object();
+            return new EmptySavepoints();
         }
 
         @Override
@@ -242,6 +260,67 @@ class TransactionalPublisherTest {
         assertThat(received.getData()).asString().isEqualTo("hello");
         assertThat(received.getHeaders().getLast("Name")).isEqualTo("value");
         assertThat(received.getHeaders().getLast("Content-Type")).isEqualTo("text/plain");
+    }
+
+    private void nested(boolean rollsBack, Runnable work) {
+        TransactionTemplate nested = new TransactionTemplate(new EmptyTransactions());
+        nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
+        nested.executeWithoutResult(status -> {
+            work.run();
+            if (rollsBack) {
+                status.setRollbackOnly();
+            }
+        });
+    }
+
+    @Test
+    void shouldDropWhatANestedTransactionRollsBack() throws Exception {
+        // when
+        transaction.executeWithoutResult(status -> {
+            nested(true, () -> publisher.publish("tx.a", "the first, rolled back"));
+            nested(false, () -> publisher.publish("tx.a", "1"));
+            nested(true, () -> publisher.publish("tx.a", "rolled back"));
+            publisher.publish("tx.a", "2");
+        });
+
+        // then
+        assertThat(published()).containsExactly("1", "2");
+    }
+
+    @Test
+    void shouldFollowSavepointsWithinSavepoints() throws Exception {
+        // when
+        transaction.executeWithoutResult(status -> {
+            nested(true, () -> {
+                nested(false, () -> publisher.publish("tx.a", "the first, rolled back with the outer one"));
+                nested(false, () -> publisher.publish("tx.a", "rolled back with the outer one"));
+            });
+            nested(false, () -> {
+                publisher.publish("tx.a", "1");
+                nested(true, () -> publisher.publish("tx.a", "rolled back"));
+                publisher.publish("tx.a", "2");
+            });
+        });
+
+        // then
+        assertThat(published()).containsExactly("1", "2");
+    }
+
+    @Test
+    void shouldRollBackToTheSameSavepointAgain() throws Exception {
+        // when
+        transaction.executeWithoutResult(status -> {
+            publisher.publish("tx.a", "1");
+            Object savepoint = status.createSavepoint();
+            publisher.publish("tx.a", "first attempt");
+            status.rollbackToSavepoint(savepoint);
+            publisher.publish("tx.a", "second attempt");
+            status.rollbackToSavepoint(savepoint);
+            publisher.publish("tx.a", "2");
+        });
+
+        // then
+        assertThat(published()).containsExactly("1", "2");
     }
 
     @Test
