@@ -13,8 +13,8 @@ public class BucketProperties {
     /** Where values are stored. */
     private StorageType storage = StorageType.File;
 
-    /** Number of servers that store each value. */
-    private int replicas = 1;
+    /** Number of servers that store each value. If not set, 3 in a cluster that can place them, else 1. */
+    private @Nullable Integer replicas;
 
     /** Number of values that are kept for each key. For key-value buckets only. */
     private int history = 1;
@@ -51,7 +51,11 @@ public class BucketProperties {
     }
 
     public int getReplicas() {
-        return replicas;
+        return replicas == null ? 1 : replicas;
+    }
+
+    boolean hasReplicas() {
+        return replicas != null;
     }
 
     public void setReplicas(int replicas) {

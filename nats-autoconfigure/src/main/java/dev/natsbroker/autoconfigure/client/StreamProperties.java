@@ -28,8 +28,8 @@ public class StreamProperties {
     /** What gives way when the stream is full. */
     private DiscardPolicy discard = DiscardPolicy.Old;
 
-    /** Number of servers that store each message. */
-    private int replicas = 1;
+    /** Number of servers that store each message. If not set, 3 in a cluster that can place them, else 1. */
+    private @Nullable Integer replicas;
 
     /** Age at which messages are removed. */
     private @Nullable Duration maxAge;
@@ -111,7 +111,11 @@ public class StreamProperties {
     }
 
     public int getReplicas() {
-        return replicas;
+        return replicas == null ? 1 : replicas;
+    }
+
+    boolean hasReplicas() {
+        return replicas != null;
     }
 
     public void setReplicas(int replicas) {

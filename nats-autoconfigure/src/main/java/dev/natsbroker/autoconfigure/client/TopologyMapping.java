@@ -1,6 +1,7 @@
 package dev.natsbroker.autoconfigure.client;
 
 import dev.natsbroker.spring.topology.ConsumerDeclaration;
+import dev.natsbroker.spring.topology.DefaultReplicas;
 import dev.natsbroker.spring.topology.Topology;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.FeatureConfiguration;
@@ -30,7 +31,6 @@ final class TopologyMapping {
             Stream<FeatureConfiguration> bucketBeans,
             Stream<ConsumerDeclaration> consumerBeans) {
         List<StreamConfiguration> streams = new ArrayList<>(streamBeans.toList());
-        List<FeatureConfiguration> buckets = new ArrayList<>(bucketBeans.toList());
         List<ConsumerDeclaration> consumers = new ArrayList<>(consumerBeans.toList());
         for (Map.Entry<String, StreamProperties> stream :
                 properties.getStreams().entrySet()) {
@@ -43,13 +43,17 @@ final class TopologyMapping {
         }
         for (Map.Entry<String, BucketProperties> bucket :
                 properties.getKeyValueBuckets().entrySet()) {
-            buckets.add(keyValueBucket(bucket.getKey(), bucket.getValue()));
+            streams.add(backing(keyValueBucket(bucket.getKey(), bucket.getValue()), bucket.getValue()));
         }
         for (Map.Entry<String, BucketProperties> bucket :
                 properties.getObjectStoreBuckets().entrySet()) {
-            buckets.add(objectStoreBucket(bucket.getKey(), bucket.getValue()));
+            streams.add(backing(objectStoreBucket(bucket.getKey(), bucket.getValue()), bucket.getValue()));
         }
-        return Topology.of(streams, buckets, consumers);
+        return Topology.of(streams, bucketBeans.toList(), consumers);
+    }
+
+    private static StreamConfiguration backing(FeatureConfiguration bucket, BucketProperties properties) {
+        return properties.hasReplicas() ? bucket.getBackingConfig() : DefaultReplicas.of(bucket.getBackingConfig());
     }
 
     private static StreamConfiguration stream(String name, StreamProperties properties) {
@@ -77,7 +81,7 @@ final class TopologyMapping {
         map.from(properties::isAllowAtomicPublish).whenTrue().to(stream::allowAtomicPublish);
         map.from(properties::isDenyDelete).to(stream::denyDelete);
         map.from(properties::isDenyPurge).to(stream::denyPurge);
-        return stream.build();
+        return properties.hasReplicas() ? stream.build() : DefaultReplicas.of(stream.build());
     }
 
     private static ConsumerConfiguration consumer(String durable, ConsumerProperties properties) {

@@ -61,7 +61,7 @@ final class CacheEntries {
         try {
             revision = write.run();
         } catch (BucketNotFoundException e) {
-            keyValue.createOrUpdate(KeyValueConfiguration.builder(bucket.getName())
+            keyValue.createWithDefaultReplicas(KeyValueConfiguration.builder(bucket.getName())
                     .description("Spring caches")
                     .maxHistoryPerKey(1)
                     .limitMarker(MARKER)

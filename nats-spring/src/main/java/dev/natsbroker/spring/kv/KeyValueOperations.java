@@ -25,6 +25,17 @@ public interface KeyValueOperations {
      */
     KeyValueStatus createOrUpdate(KeyValueConfiguration configuration);
 
+    /**
+     * Makes the bucket if it is missing, with 3 replicas in a JetStream cluster that can place them and with 1 elsewhere, whatever the
+     * configuration says of them. One that exists is left as it is. An implementation that does not override this calls
+     * {@link #createOrUpdate}.
+     *
+     * @throws NatsException if the server refuses, or servers that it needs are offline
+     */
+    default void createWithDefaultReplicas(KeyValueConfiguration configuration) {
+        createOrUpdate(configuration);
+    }
+
     /** Deletes a bucket and all that is in it; returns whether there was one. */
     boolean deleteBucket(String name);
 

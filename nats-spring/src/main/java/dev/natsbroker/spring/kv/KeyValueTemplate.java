@@ -2,8 +2,10 @@ package dev.natsbroker.spring.kv;
 
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
 import dev.natsbroker.spring.bucket.BucketTarget;
+import dev.natsbroker.spring.core.LeaderWait;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
+import dev.natsbroker.spring.topology.DefaultReplicas;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.KeyValueManagement;
@@ -12,6 +14,7 @@ import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.KeyValueStatus;
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +28,8 @@ import org.springframework.util.backoff.ExponentialBackOff;
 /** {@link KeyValueOperations} on a connection. Thread-safe. */
 public final class KeyValueTemplate implements KeyValueOperations {
     private static final int BUCKET_EXISTS = 10058;
+    private static final int NOT_AVAILABLE = 10008;
+    private static final Duration CREATION_PATIENCE = Duration.ofSeconds(10);
     private static final int DEFAULT_UPDATE_RETRIES = 20;
 
     private final NatsConnectionFactory connections;
@@ -100,6 +105,37 @@ public final class KeyValueTemplate implements KeyValueOperations {
                 throw e;
             }
             return management.update(configuration);
+        }
+    }
+
+    @Override
+    public void createWithDefaultReplicas(KeyValueConfiguration configuration) {
+        BucketTarget target = target(configuration.getBucketName());
+        opened.remove(target.bucket());
+        target.call("create the stream", () -> createIfMissing(target, configuration));
+    }
+
+    /** Asks again while a cluster elects a leader, for itself or for the new bucket; returns false if there is another bucket. */
+    private static boolean createIfMissing(BucketTarget target, KeyValueConfiguration configuration)
+            throws IOException, JetStreamApiException {
+        Connection connection = target.connection();
+        LeaderWait wait = new LeaderWait(connection, CREATION_PATIENCE, 0);
+        while (true) {
+            try {
+                DefaultReplicas.create(connection, target.options(), configuration.getBackingConfig());
+                return true;
+            } catch (JetStreamApiException e) {
+                if (e.getApiErrorCode() == BUCKET_EXISTS) {
+                    return false;
+                }
+                if (e.getApiErrorCode() != NOT_AVAILABLE || !wait.awaitRetry()) {
+                    throw e;
+                }
+            } catch (IOException e) {
+                if (connection.getStatus() != Connection.Status.CONNECTED || !wait.awaitRetry()) {
+                    throw e;
+                }
+            }
         }
     }
 

@@ -165,7 +165,7 @@ public final class NatsLockRegistry implements DisposableBean, AutoCloseable {
 
     void createBucket(BucketNotFoundException missing) {
         try {
-            keyValue.createOrUpdate(KeyValueConfiguration.builder(missing.getBucket())
+            keyValue.createWithDefaultReplicas(KeyValueConfiguration.builder(missing.getBucket())
                     .maxHistoryPerKey(1)
                     .limitMarker(MARKER)
                     .build());

@@ -13,11 +13,18 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Looks after declared streams. */
+/** Looks after declared streams, also those with {@link DefaultReplicas}. */
 public final class StreamProvisioning extends Provisioning<StreamConfiguration, StreamInfo> {
+    private static final int NAME_IN_USE = 10058;
+
+    private final Connection connection;
+    private final JetStreamOptions options;
+
     /** Provisions by this connection. */
     public StreamProvisioning(Connection connection, JetStreamOptions options, Provision provision) {
         super(connection, options, provision, Wisher.DECLARATION);
+        this.connection = connection;
+        this.options = options;
     }
 
     /** The stream of this name as it is; null if it is missing. */
@@ -50,19 +57,33 @@ public final class StreamProvisioning extends Provisioning<StreamConfiguration, 
 
     @Override
     protected List<Difference> differences(StreamConfiguration declared, StreamInfo existing) {
-        return DeclaredFields.differences(declared, existing.getConfiguration());
+        StreamConfiguration present = existing.getConfiguration();
+        return DeclaredFields.differences(DefaultReplicas.resolve(declared, present), present);
     }
 
     @Override
     protected StreamInfo create(JetStreamManagement jetStream, StreamConfiguration declared)
             throws IOException, JetStreamApiException {
-        return jetStream.addStream(declared);
+        if (!DefaultReplicas.appliesTo(declared)) {
+            return jetStream.addStream(declared);
+        }
+        try {
+            return DefaultReplicas.create(connection, options, declared);
+        } catch (JetStreamApiException e) {
+            // Another instance may have been faster, and have got another number of replicas.
+            StreamInfo other = e.getApiErrorCode() == NAME_IN_USE ? find(jetStream, declared) : null;
+            if (other == null || !differences(declared, other).isEmpty()) {
+                throw e;
+            }
+            return other;
+        }
     }
 
     @Override
     protected StreamInfo update(JetStreamManagement jetStream, StreamConfiguration declared, StreamInfo existing)
             throws IOException, JetStreamApiException {
-        return jetStream.updateStream(updated(declared, existing.getConfiguration()));
+        StreamConfiguration present = existing.getConfiguration();
+        return jetStream.updateStream(updated(DefaultReplicas.resolve(declared, present), present));
     }
 
     private static StreamConfiguration updated(StreamConfiguration declared, StreamConfiguration existing) {

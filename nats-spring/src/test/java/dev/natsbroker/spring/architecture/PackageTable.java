@@ -22,7 +22,7 @@ final class PackageTable {
         row("event", "support");
         row("core", "event", "observation", "support", "support.converter");
         row("bucket", "core");
-        row("kv", "bucket", "core", "support", "support.converter");
+        row("kv", "bucket", "topology", "core", "support", "support.converter");
         row("object", "bucket", "core", "support.converter");
         row("cache", "bucket", "kv", "support.converter");
         row("lock", "bucket", "core", "kv");

@@ -12,6 +12,7 @@ import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.StartupMode;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
+import io.nats.client.JetStreamOptions;
 import io.nats.client.Statistics;
 import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
@@ -46,6 +47,25 @@ class TopologyProvisionerTest {
     void connect() throws Exception {
         factory = nats.connectionFactory();
         jetStream = factory.getConnection().jetStreamManagement();
+    }
+
+    @Test
+    void shouldGiveOneReplicaOnASingleServerAndKeepTheMetadata() throws Exception {
+        // given
+        StreamConfiguration declared =
+                DefaultReplicas.of(stream().metadata(Map.of("owner", "shop")).build());
+        Connection connection = factory.getConnection();
+
+        // when
+        for (Provision provision : List.of(Provision.CREATE, Provision.VALIDATE)) {
+            new StreamProvisioning(connection, JetStreamOptions.defaultOptions(), provision).provision(declared);
+        }
+
+        // then
+        StreamConfiguration created = jetStream.getStreamInfo(name).getConfiguration();
+        assertThat(created.getReplicas()).isOne();
+        assertThat(created.getMetadata()).containsEntry("owner", "shop");
+        assertThat(DefaultReplicas.appliesTo(created)).isFalse();
     }
 
     @Test

@@ -1,0 +1,72 @@
+package dev.natsbroker.spring.topology;
+
+import io.nats.client.Connection;
+import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamManagement;
+import io.nats.client.JetStreamOptions;
+import io.nats.client.api.StreamConfiguration;
+import io.nats.client.api.StreamInfo;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Streams whose number of replicas is not set. They are created with 3 replicas in a JetStream cluster that can place them, and with 1
+ * elsewhere; one that exists keeps the replicas that it has.
+ */
+public final class DefaultReplicas {
+    /**
+     * The client library has no value for "not set", so an entry of the metadata says it. That passes unchanged through whatever hands a
+     * configuration on, and is removed before the server gets it.
+     */
+    private static final String MARK = "dev.natsbroker.default-replicas";
+
+    private DefaultReplicas() {}
+
+    /** This configuration with its replicas not set, for a {@link Topology}, a bean, or {@link StreamProvisioning#provision}. */
+    public static StreamConfiguration of(StreamConfiguration configuration) {
+        Map<String, String> metadata = metadata(configuration);
+        metadata.put(MARK, "true");
+        return StreamConfiguration.builder(configuration).metadata(metadata).build();
+    }
+
+    /**
+     * Creates the stream with the default number of replicas, whatever its configuration says. For this library's own packages.
+     *
+     * @param options prefix or domain of JetStream's API, null for the default
+     * @throws TopologyException with the code 10008 while servers that it needs are offline
+     */
+    public static StreamInfo create(
+            Connection connection, @Nullable JetStreamOptions options, StreamConfiguration configuration)
+            throws IOException, JetStreamApiException {
+        JetStreamManagement jetStream = connection.jetStreamManagement(options);
+        return ReplicaChoice.on(connection, options)
+                .create(
+                        String.valueOf(configuration.getName()),
+                        replicas -> jetStream.addStream(withReplicas(configuration, replicas)));
+    }
+
+    static boolean appliesTo(StreamConfiguration configuration) {
+        return metadata(configuration).containsKey(MARK);
+    }
+
+    /** What is declared of a stream that exists: replicas that are not set are no difference. */
+    static StreamConfiguration resolve(StreamConfiguration declared, StreamConfiguration existing) {
+        return appliesTo(declared) ? withReplicas(declared, existing.getReplicas()) : declared;
+    }
+
+    private static StreamConfiguration withReplicas(StreamConfiguration configuration, int replicas) {
+        Map<String, String> metadata = metadata(configuration);
+        metadata.remove(MARK);
+        return StreamConfiguration.builder(configuration)
+                .metadata(metadata)
+                .replicas(replicas)
+                .build();
+    }
+
+    private static Map<String, String> metadata(StreamConfiguration configuration) {
+        Map<String, String> metadata = configuration.getMetadata();
+        return metadata == null ? new HashMap<>() : new HashMap<>(metadata);
+    }
+}

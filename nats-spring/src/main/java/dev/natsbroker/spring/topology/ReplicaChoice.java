@@ -1,0 +1,125 @@
+package dev.natsbroker.spring.topology;
+
+import io.nats.client.Connection;
+import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamOptions;
+import io.nats.client.api.ServerInfo;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.util.StringUtils;
+
+/**
+ * Finds out whether a new stream can have three replicas by asking for them: an ordinary account cannot ask how many servers have
+ * JetStream, and limits and tags count too. Immutable.
+ *
+ * @param mayBeClustered false if JetStream is known to be that of a single server
+ * @param knownServers how many addresses of servers the client has
+ * @param pause time between two attempts while a server may be joining
+ */
+record ReplicaChoice(boolean mayBeClustered, int knownServers, Duration pause) {
+    private static final Logger log = LoggerFactory.getLogger(ReplicaChoice.class);
+
+    private static final int REPLICAS = 3;
+    private static final int JOIN_ATTEMPTS = 12;
+    private static final Duration PAUSE = Duration.ofMillis(250);
+
+    private static final int NO_PEERS = 10005;
+    private static final int NOT_AVAILABLE = 10008;
+    private static final int NOT_CLUSTERED = 10074;
+
+    /** Limits of the account, resources of the cluster, memory, storage, and no tier for three replicas. */
+    private static final Set<Integer> NO_RESOURCES = Set.of(10002, 10023, 10028, 10047, 10120);
+
+    /** The request that creates the stream. */
+    interface Creation<T> {
+        T with(int replicas) throws IOException, JetStreamApiException;
+    }
+
+    static ReplicaChoice on(Connection connection, @Nullable JetStreamOptions options) {
+        ServerInfo server = connection.getServerInfo();
+        // A leaf node passes requests on to its hub if it has no JetStream, or if they name another domain.
+        boolean isLocal = server.isJetStreamAvailable() && (options == null || options.isDefaultPrefix());
+        int known = Math.max(
+                server.getConnectURLs().size(),
+                connection.getOptions().getServers().size());
+        return new ReplicaChoice(!isLocal || StringUtils.hasLength(server.getCluster()), known, PAUSE);
+    }
+
+    /** Failures that say nothing about the replicas, such as those of an election, are the caller's. */
+    <T> T create(String stream, Creation<T> creation) throws IOException, JetStreamApiException {
+        if (!mayBeClustered) {
+            return creation.with(1);
+        }
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return creation.with(REPLICAS);
+            } catch (JetStreamApiException refusal) {
+                if (attempt == JOIN_ATTEMPTS || !mayBeJoining(refusal)) {
+                    return createSingle(stream, creation, refusal);
+                }
+                awaitServer();
+            }
+        }
+    }
+
+    /** A server that has never been a member is not "offline": only the addresses tell a cluster that is forming from one of two servers. */
+    private boolean mayBeJoining(JetStreamApiException refusal) {
+        return refusal.getApiErrorCode() == NO_PEERS && knownServers >= REPLICAS && !isOffline(refusal);
+    }
+
+    private static boolean isOffline(JetStreamApiException refusal) {
+        return refusal.getApiErrorCode() == NO_PEERS
+                && refusal.getErrorDescription().contains("peer offline");
+    }
+
+    private void awaitServer() throws IOException {
+        try {
+            Thread.sleep(pause.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("Interrupted while waiting for a third server", e);
+        }
+    }
+
+    private static <T> T createSingle(String stream, Creation<T> creation, JetStreamApiException refusal)
+            throws IOException, JetStreamApiException {
+        int code = refusal.getApiErrorCode();
+        if (isOffline(refusal)) {
+            throw offline(stream, refusal);
+        }
+        if (code == NOT_CLUSTERED) {
+            return creation.with(1);
+        }
+        if (code != NO_PEERS && !NO_RESOURCES.contains(code)) {
+            throw refusal;
+        }
+        T created = creation.with(1);
+        log.warn(
+                "Stream '{}' has 1 replica and is unavailable while its server is: {} were refused with \"{}\" (err_code {});"
+                        + " raise them when that is possible (nats stream edit {} --replicas {})",
+                stream,
+                REPLICAS,
+                refusal.getErrorDescription(),
+                code,
+                stream,
+                REPLICAS);
+        return created;
+    }
+
+    /** With the code of a cluster that is unavailable for the moment, on which callers try again. */
+    private static TopologyException offline(String stream, JetStreamApiException refusal) {
+        return new TopologyException(
+                "Stream '" + stream + "' cannot get " + REPLICAS + " replicas while servers are offline: "
+                        + refusal.getErrorDescription() + " (err_code " + NO_PEERS
+                        + "); start them, or declare it with a number of replicas",
+                "stream '" + stream + "'",
+                List.of(),
+                NOT_AVAILABLE,
+                refusal);
+    }
+}
