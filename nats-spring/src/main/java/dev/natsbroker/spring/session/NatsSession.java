@@ -16,6 +16,7 @@ import org.springframework.session.Session;
 public final class NatsSession implements Session {
     private final MapSession content;
     private final Map<String, @Nullable Object> changes = new HashMap<>();
+    private boolean isIntervalChanged;
     private @Nullable String storedId;
 
     /** {@code storedId} is the id by which the bucket has it; null if it does not. */
@@ -36,7 +37,9 @@ public final class NatsSession implements Session {
     /** What this request has changed, in what another may have stored meanwhile. */
     MapSession changesIn(MapSession stored) {
         changes.forEach(stored::setAttribute);
-        stored.setMaxInactiveInterval(content.getMaxInactiveInterval());
+        if (isIntervalChanged) {
+            stored.setMaxInactiveInterval(content.getMaxInactiveInterval());
+        }
         if (content.getLastAccessedTime().isAfter(stored.getLastAccessedTime())) {
             stored.setLastAccessedTime(content.getLastAccessedTime());
         }
@@ -46,6 +49,7 @@ public final class NatsSession implements Session {
     void stored() {
         storedId = content.getId();
         changes.clear();
+        isIntervalChanged = false;
     }
 
     @Override
@@ -97,6 +101,7 @@ public final class NatsSession implements Session {
     @Override
     public void setMaxInactiveInterval(Duration interval) {
         content.setMaxInactiveInterval(interval);
+        isIntervalChanged = true;
     }
 
     @Override

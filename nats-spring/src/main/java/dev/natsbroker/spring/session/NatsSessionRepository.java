@@ -2,8 +2,10 @@ package dev.natsbroker.spring.session;
 
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
 import dev.natsbroker.spring.bucket.InvalidNameException;
+import dev.natsbroker.spring.kv.BucketEntry;
 import dev.natsbroker.spring.kv.KeyValueBucket;
 import dev.natsbroker.spring.kv.KeyValueOperations;
+import dev.natsbroker.spring.kv.RevisionMismatchException;
 import io.nats.client.api.KeyValueConfiguration;
 import java.io.IOException;
 import java.time.Duration;
@@ -76,49 +78,94 @@ public final class NatsSessionRepository implements SessionRepository<NatsSessio
         inBucket(() -> limit == null ? bucket.put(content.getId(), bytes) : bucket.put(content.getId(), bytes, limit));
     }
 
+    /** The old entry goes only as it was read: what another request has done to it meanwhile is done to the new one. */
     private void rename(String storedId, NatsSession session) {
-        MapSession stored = find(storedId);
-        if (stored != null) {
-            stored.setId(session.getId());
-            put(session.changesIn(stored));
-            deleteById(storedId);
+        boolean isCopied = false;
+        for (Stored stored = find(storedId); stored != null; stored = find(storedId)) {
+            stored.content().setId(session.getId());
+            put(session.changesIn(stored.content()));
+            isCopied = true;
+            if (deleteIfUnchanged(storedId, stored)) {
+                return;
+            }
+        }
+        if (isCopied) {
+            deleteById(session.getId());
         }
     }
 
+    /** The entry's time to live is given before the entry is read, so another request's interval takes another round. */
     private void update(String id, NatsSession session) {
         Duration limit = timeToLive(session.content());
+        while (true) {
+            try {
+                update(id, session, limit);
+                return;
+            } catch (OtherTimeToLive e) {
+                limit = e.limit;
+            }
+        }
+    }
+
+    private void update(String id, NatsSession session, @Nullable Duration limit) {
         try {
             if (limit == null) {
-                bucket.update(id, stored -> merged(stored, session));
+                bucket.update(id, stored -> merged(stored, session, null));
             } else {
-                bucket.update(id, stored -> merged(stored, session), limit);
+                bucket.update(id, stored -> merged(stored, session, limit), limit);
             }
         } catch (BucketNotFoundException e) {
             log.debug("Session is not saved: the bucket is gone, and all sessions with it", e);
         }
     }
 
-    private byte @Nullable [] merged(byte @Nullable [] stored, NatsSession session) {
+    private byte @Nullable [] merged(byte @Nullable [] stored, NatsSession session, @Nullable Duration limit) {
         MapSession content = stored == null ? null : read(stored);
-        return content == null ? null : write(session.changesIn(content));
+        if (content == null) {
+            return null;
+        }
+        MapSession merged = session.changesIn(content);
+        Duration needed = timeToLive(merged);
+        if (!Objects.equals(needed, limit)) {
+            throw new OtherTimeToLive(needed);
+        }
+        return write(merged);
     }
 
     @Override
     public @Nullable NatsSession findById(String id) {
-        MapSession content = find(id);
-        if (content != null && content.isExpired()) {
-            deleteById(id);
-            return null;
+        for (Stored stored = find(id); stored != null; stored = find(id)) {
+            if (!stored.content().isExpired()) {
+                return new NatsSession(stored.content(), id);
+            }
+            // A request that is still running may just have prolonged it.
+            if (deleteIfUnchanged(id, stored)) {
+                break;
+            }
         }
-        return content == null ? null : new NatsSession(content, id);
+        return null;
     }
 
-    private @Nullable MapSession find(String id) {
+    private @Nullable Stored find(String id) {
         try {
-            byte[] bytes = bucket.get(id);
-            return bytes == null ? null : read(bytes);
+            BucketEntry<byte[]> entry = bucket.getEntry(id);
+            if (entry == null) {
+                return null;
+            }
+            byte[] bytes = entry.value();
+            MapSession content = bytes == null ? null : read(bytes);
+            return content == null ? null : new Stored(content, entry.revision());
         } catch (BucketNotFoundException | InvalidNameException e) {
             return null; // ids come from cookies, which may say anything
+        }
+    }
+
+    private boolean deleteIfUnchanged(String id, Stored stored) {
+        try {
+            bucket.purge(id, stored.revision(), MARKER);
+            return true;
+        } catch (RevisionMismatchException | BucketNotFoundException e) {
+            return false;
         }
     }
 
@@ -168,12 +215,26 @@ public final class NatsSessionRepository implements SessionRepository<NatsSessio
         try {
             return write.getAsLong();
         } catch (BucketNotFoundException e) {
-            keyValue.createOrUpdate(KeyValueConfiguration.builder(bucket.getName())
+            keyValue.createWithDefaultReplicas(KeyValueConfiguration.builder(bucket.getName())
                     .description("Spring sessions")
                     .maxHistoryPerKey(1)
                     .limitMarker(MARKER)
                     .build());
             return write.getAsLong();
+        }
+    }
+
+    private record Stored(MapSession content, long revision) {}
+
+    /** Ends an update whose result has to live for another time than was given. */
+    private static final class OtherTimeToLive extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private final @Nullable Duration limit;
+
+        OtherTimeToLive(@Nullable Duration limit) {
+            super(null, null, false, false);
+            this.limit = limit;
         }
     }
 }

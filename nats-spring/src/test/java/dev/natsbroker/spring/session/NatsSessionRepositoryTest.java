@@ -7,10 +7,15 @@ import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.kv.KeyValueTemplate;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.api.MessageInfo;
+import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.Serializable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -37,6 +42,33 @@ class NatsSessionRepositoryTest {
         return session;
     }
 
+    private @Nullable String timeToLive(String id) throws Exception {
+        MessageInfo message =
+                nats.connect().jetStreamManagement().getLastMessage("KV_" + bucket, "$KV." + bucket + "." + id);
+        return message.getHeaders() == null ? null : message.getHeaders().getFirst("Nats-TTL");
+    }
+
+    /** An attribute that lets another request run once, right after its session has been read from the bucket. */
+    private static final class Interleaving implements Serializable {
+        private static final long serialVersionUID = 1L;
+        static final AtomicReference<@Nullable Runnable> next = new AtomicReference<>();
+
+        private void readObject(ObjectInputStream in) throws IOException, ClassNotFoundException {
+            in.defaultReadObject();
+            Runnable request = next.getAndSet(null);
+            if (request != null) {
+                request.run();
+            }
+        }
+    }
+
+    private NatsSession interleaved() {
+        NatsSession session = sessions.createSession();
+        session.setAttribute("interleaving", new Interleaving());
+        sessions.save(session);
+        return session;
+    }
+
     @Test
     void shouldKeepSessionsAsLongAsTheyAreUsed() throws Exception {
         // given
@@ -46,10 +78,7 @@ class NatsSessionRepositoryTest {
         NatsSession found = find(session.getId());
         assertThat(found.<String>getAttribute("user")).isEqualTo("alice");
         assertThat(found.getMaxInactiveInterval()).hasMinutes(30);
-        MessageInfo message = nats.connect()
-                .jetStreamManagement()
-                .getLastMessage("KV_" + bucket, "$KV." + bucket + "." + session.getId());
-        assertThat(message.getHeaders().getFirst("Nats-TTL")).isIn("1800", "1800s", "30m0s");
+        assertThat(timeToLive(session.getId())).isIn("1800", "1800s", "30m0s");
 
         // when it was not used for too long, though the server still has it
         session = sessions.createSession();
@@ -75,6 +104,81 @@ class NatsSessionRepositoryTest {
 
         // then
         assertThat(find(id).getAttributeNames()).containsExactly("cart");
+    }
+
+    @Test
+    void shouldKeepTheIntervalThatAnotherRequestHasSet() throws Exception {
+        // given
+        String id = saved().getId();
+        NatsSession one = find(id);
+        NatsSession other = find(id);
+
+        // when
+        one.setMaxInactiveInterval(Duration.ofHours(8));
+        sessions.save(one);
+        other.setAttribute("cart", "tea");
+        sessions.save(other);
+
+        // then
+        assertThat(find(id).getMaxInactiveInterval()).hasHours(8);
+        assertThat(find(id).getAttributeNames()).contains("cart");
+        assertThat(timeToLive(id)).isIn("28800", "28800s", "8h0m0s");
+
+        // when the first one saves again, after a later change
+        other.setMaxInactiveInterval(Duration.ofSeconds(-1));
+        sessions.save(other);
+        sessions.save(one);
+
+        // then
+        assertThat(find(id).getMaxInactiveInterval()).isNegative();
+        assertThat(timeToLive(id)).isNull();
+    }
+
+    @Test
+    void shouldMoveWhatIsSavedWhileTheIdChanges() {
+        // given
+        NatsSession session = interleaved();
+        NatsSession other = find(session.getId());
+        other.setAttribute("cart", "tea");
+        other.setMaxInactiveInterval(Duration.ofHours(8));
+
+        // when
+        String after = session.changeSessionId();
+        Interleaving.next.set(() -> sessions.save(other));
+        sessions.save(session);
+
+        // then
+        assertThat(find(after).getAttributeNames()).contains("cart");
+        assertThat(find(after).getMaxInactiveInterval()).hasHours(8);
+        assertThat(sessions.findById(other.getId())).isNull();
+    }
+
+    @Test
+    void shouldNotMoveASessionThatIsDeletedWhileTheIdChanges() {
+        NatsSession session = interleaved();
+        String before = session.getId();
+        String after = session.changeSessionId();
+
+        Interleaving.next.set(() -> sessions.deleteById(before));
+        sessions.save(session);
+
+        assertThat(sessions.findById(after)).isNull();
+    }
+
+    @Test
+    void shouldNotDeleteAnExpiredSessionThatHasJustBeenProlonged() {
+        // given
+        NatsSession running = sessions.createSession();
+        running.setAttribute("interleaving", new Interleaving());
+        running.setLastAccessedTime(Instant.now().minusSeconds(1801));
+        sessions.save(running);
+        running.setMaxInactiveInterval(Duration.ofHours(8));
+
+        // when
+        Interleaving.next.set(() -> sessions.save(running));
+
+        // then
+        assertThat(sessions.findById(running.getId())).isNotNull();
     }
 
     @Test
