@@ -13,11 +13,15 @@
 {{- end -}}
 {{- end -}}
 
-{{- /* A values file of the official chart may name a version of the official image. */ -}}
+{{- /* A values file of the official chart may name the official image, or a version of it, and leave the other half to the chart. */ -}}
 {{- define "nats.check.image" -}}
 {{- $image := .Values.container.image -}}
 {{- if and (eq $image.repository "nats-broker") (regexMatch "^2\\.[0-9]+\\.[0-9]+" (toString $image.tag)) (not $image.fullImageName) }}
 - {{ printf "container.image.tag is %v, a version of the official nats image: remove it to run this server, or set container.image.repository to nats to run that one" $image.tag | toJson }}
+{{- end }}
+{{- $official := regexMatch "(^|(^|/)library/|docker\\.io/)nats$" (toString $image.repository) }}
+{{- if and $official (not $image.tag) (hasSuffix (printf "nats:%s" .Chart.AppVersion) .nats.container.image) }}
+- {{ printf "container.image.repository is %s, the official nats image, which has no tag %s: remove it to run this server, or set container.image.tag to a version of nats-server to run that one" $image.repository .Chart.AppVersion | toJson }}
 {{- end }}
 {{- end -}}
 

@@ -51,6 +51,13 @@ Note: {{ . }}
 - "config.websocket.ingress does nothing without ingress.hosts, config.websocket.enabled and the port websocket of the service."
 {{- end }}
 {{- end }}
+{{- /* The official chart ignores these, so values files that work with it have them. */}}
+{{- if hasKey .Values.promExporter.podMonitor "labels" }}
+- "promExporter.podMonitor.labels is ignored, as by the official chart: put labels into promExporter.podMonitor.merge.metadata.labels."
+{{- end }}
+{{- if hasKey .Values.service.ports "promExporter" }}
+- "service.ports.promExporter is ignored, as by the official chart: scrape the pods with promExporter.podMonitor.enabled, or add the port by service.patch."
+{{- end }}
 {{- $grace := dig "spec" "terminationGracePeriodSeconds" "" (.Values.podTemplate.merge | default dict) }}
 {{- $drain := include "nats.seconds" (.nats.config.lame_duck_duration | default "2m") }}
 {{- if and $grace (lt (int $grace) (int $drain)) }}

@@ -93,6 +93,9 @@ class BadValuesTest {
                 "config: {leafnodes: {enabled: true, tls: {enabled: true}}} | config.leafnodes.tls.enabled needs a certificate",
                 "natsBox: {defaultContextName: app} | natsBox.defaultContextName is app, but natsBox.contexts has only default",
                 "container: {image: {tag: 2.14.2-alpine}} | a version of the official nats image: remove it",
+                "container: {image: {repository: nats}} | container.image.repository is nats, the official nats image, which has no tag",
+                "container: {image: {repository: docker.io/library/nats}} | or set container.image.tag to a version of nats-server",
+                "container: {image: {registry: mirror.example.com, repository: nats}} | the official nats image, which has no tag",
                 "container: {resources: {limits: {memory: 128Mi}}} | memory is 128Mi, and the server needs 256Mi at least: raise it",
                 "container: {merge: {resources: {limits: {memory: 0.1G}}}} | memory is 0.1G, and the server needs 256Mi",
                 "extraResources: [{a: {$tplYaml: 'b: : c'}}] | extraResources[0].a renders to text that is no YAML",
@@ -135,6 +138,18 @@ class BadValuesTest {
             })
     void shouldLeaveMemoryToWhoeverSetsItOtherwise(String values) {
         assertThatCode(() -> Chart.render(memory("1Gi", "2Gi"), values)).doesNotThrowAnyException();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "container: {image: {repository: nats, digest: 'sha256:0123'}}",
+                "container: {image: {repository: nats, fullImageName: 'nats:2.15.1'}}",
+                "container: {image: {repository: nats}, merge: {image: 'nats:2.15.1'}}",
+                "container: {image: {repository: registry.example.com/team/nats}}"
+            })
+    void shouldAcceptAnImageWithoutTagThatCanExist(String values) {
+        assertThatCode(() -> Chart.render(values)).doesNotThrowAnyException();
     }
 
     @Test

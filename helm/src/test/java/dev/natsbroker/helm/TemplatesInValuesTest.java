@@ -98,6 +98,8 @@ class TemplatesInValuesTest {
                     "tlsCA: {enabled: true} | Note: tlsCA.enabled does nothing without",
                     "config: {resolver: {enabled: true}} | Note: config.resolver keeps the accounts of an operator, and there is none",
                     "config: {websocket: {enabled: true, ingress: {enabled: true}}} | Note: config.websocket.ingress does nothing without",
+                    "promExporter: {enabled: true, podMonitor: {enabled: true, labels: {release: a}}} | Note: promExporter.podMonitor.labels is ignored",
+                    "service: {ports: {promExporter: {enabled: true}}} | Note: service.ports.promExporter is ignored",
                     "podTemplate: {merge: {spec: {terminationGracePeriodSeconds: 20}}} | are given 30 seconds to move on"
                 })
         void shouldTellWhatToDoNext(String values, String text) {
