@@ -19,10 +19,9 @@ final class SpringBootVersionCheck implements ApplicationContextInitializer<Conf
     static void check(@Nullable String version) {
         if (version != null && version.matches("[1-3]\\..*")) {
             throw new IllegalStateException(
-                    "nats-spring-boot-starter needs Spring Boot 4.1 or later, but this application"
-                            + " runs on Spring Boot " + version
-                            + "; upgrade it, or remove the starter and use the client"
-                            + " io.nats:jnats directly");
+                    "nats-spring-boot-starter needs Spring Boot 4.1 or later, but this application runs on Spring Boot "
+                            + version
+                            + "; upgrade it, or remove the starter and use the client io.nats:jnats directly");
         }
     }
 }
