@@ -6,6 +6,7 @@ import dev.natsbroker.autoconfigure.broker.NatsBrokerProperties;
 import dev.natsbroker.autoconfigure.client.NatsProperties;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -94,6 +96,36 @@ class DocumentationTest {
                                 assertThat(dependency).contains("<version>" + version + "</version>");
                             }
                         }));
+    }
+
+    /** A reader's application has Spring Boot's BOM and no other. */
+    @Test
+    void shouldGiveAVersionWhereSpringBootManagesNone() throws IOException, URISyntaxException {
+        String managed = Files.readString(springBootBom());
+
+        assertThat(Snippet.all("xml"))
+                .allSatisfy(
+                        snippet -> assertThat(DEPENDENCY.matcher(snippet.text()).results())
+                                .map(dependency -> dependency.group(1))
+                                .filteredOn(dependency -> !dependency.contains("<version>")
+                                        && !dependency.contains("<groupId>dev.natsbroker</groupId>"))
+                                .map(dependency -> first(dependency, "(<artifactId>.*?</artifactId>)"))
+                                .filteredOn(artifact -> !managed.contains(artifact))
+                                .as("dependencies that need a version in %s", snippet)
+                                .isEmpty());
+    }
+
+    /** The build imports it, so it lies beside Spring Boot in the local repository. */
+    private static Path springBootBom() throws URISyntaxException {
+        String version = SpringBootVersion.getVersion();
+        Path jar = Path.of(SpringBootVersion.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+        return jar.resolveSibling(
+                        "../../spring-boot-dependencies/%1$s/spring-boot-dependencies-%1$s.pom".formatted(version))
+                .normalize();
     }
 
     private static String first(String text, String pattern) {
