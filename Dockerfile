@@ -1,16 +1,29 @@
 # The server as a container image, from a clone: docker build -t nats-broker .
 #   docker run -p 4222:4222 -v nats:/data nats-broker -js
 ARG BUILD_IMAGE=maven:3-eclipse-temurin-25
-ARG BASE_IMAGE=debian:stable-slim
+ARG DEBIAN_IMAGE=debian:stable-slim
+# scratch gets the C library and a shell from DEBIAN_IMAGE; any other base needs its own.
+ARG BASE_IMAGE=scratch
+
+FROM ${DEBIAN_IMAGE} AS debian
+ARG BASE_IMAGE
+COPY nats-broker-app/src/docker/make-base /
+RUN mkdir /base && if [ "${BASE_IMAGE}" = scratch ]; then /make-base /base; fi
 
 FROM ${BUILD_IMAGE} AS build
+# The start caches to keep, of core, full and cluster. Every server can use any of them, and core is the smallest.
+ARG START_CACHES=core
 WORKDIR /source
 COPY . .
 RUN mvn -B -ntp -DskipTests -Dmaven.test.skip=true -Dexecutable.phase=none -P 'archive,!analysis' -pl nats-broker-app -am package \
- && nats-broker-app/src/assembly/with-runtime \
- && mv nats-broker-app/target/with-runtime/nats-server-* /nats-server
+ && nats-broker-app/src/assembly/with-runtime --compress=zip-6 \
+ && mv nats-broker-app/target/with-runtime/nats-server-* /nats-server \
+ && mv /nats-server/cache /caches && mkdir /nats-server/cache \
+ && for kind in ${START_CACHES}; do mv /caches/"$kind"-* /nats-server/cache/ || exit; done
 
 FROM ${BASE_IMAGE}
+ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+COPY --from=debian /base /
 COPY --from=build /nats-server /opt/nats-server
 COPY nats-broker-app/src/docker/entrypoint /opt/nats-server/bin/
 COPY nats-broker-app/src/docker/flags.conf /opt/nats-server/
