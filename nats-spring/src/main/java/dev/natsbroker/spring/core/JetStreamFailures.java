@@ -15,7 +15,11 @@ public final class JetStreamFailures {
 
     private static final int NOT_ENABLED_FOR_ACCOUNT = 10039;
     private static final int NOT_ENABLED = 10076;
+    private static final int CLUSTER_NOT_AVAILABLE = 10008;
+
+    /** This and the next are statuses, not {@code err_code}s. */
     private static final int UNAVAILABLE = 503;
+
     private static final int TOO_MANY_REQUESTS = 429;
 
     private JetStreamFailures() {}
@@ -42,9 +46,12 @@ public final class JetStreamFailures {
 
     /** Whether the same request may succeed later: there was no connection, no answer or no leader, or the stream was overloaded or full. */
     public static boolean isTemporary(NatsException failure) {
-        if (failure instanceof JetStreamException && failure.getCause() instanceof JetStreamApiException refusal) {
+        if (failure instanceof JetStreamException refused
+                && failure.getCause() instanceof JetStreamApiException refusal) {
             return !(failure instanceof JetStreamNotEnabledException)
-                    && (refusal.getErrorCode() == UNAVAILABLE || refusal.getErrorCode() == TOO_MANY_REQUESTS);
+                    && (refused.getErrorCode() == CLUSTER_NOT_AVAILABLE
+                            || refusal.getErrorCode() == UNAVAILABLE
+                            || refusal.getErrorCode() == TOO_MANY_REQUESTS);
         }
         return failure instanceof NatsConnectionException || failure instanceof NatsTimeoutException;
     }

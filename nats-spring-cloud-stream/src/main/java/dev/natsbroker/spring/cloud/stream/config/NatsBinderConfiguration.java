@@ -59,7 +59,7 @@ public class NatsBinderConfiguration {
             ObjectProvider<TopologyProvisioner> declarations,
             NatsExtendedBindingProperties extensions,
             BindingProblems problems,
- ApplicationContext context) {
+            ApplicationContext context) {
         return new NatsProvisioner(
                 jetStream,
                 properties,
@@ -81,7 +81,7 @@ public class NatsBinderConfiguration {
             ObjectProvider<ConsumerEndpointCustomizer<MessageProducer>> consumerCustomizers,
             ObjectProvider<ProducerMessageHandlerCustomizer<MessageHandler>> producerCustomizers,
             BindingProblems problems,
- ApplicationContext context) {
+            ApplicationContext context) {
         BoundFunctions functions = new BoundFunctions(context);
         NatsBinder binder = new NatsBinder(
                 provisioner,

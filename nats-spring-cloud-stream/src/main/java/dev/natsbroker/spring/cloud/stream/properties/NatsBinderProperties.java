@@ -33,8 +33,8 @@ public class NatsBinderProperties {
         /** Where messages are stored. */
         private StorageType storage = StorageType.File;
 
-        /** Number of servers that store each message. */
-        private int replicas = 1;
+        /** Number of servers that store each message. If not set, 3 in a cluster that can place them, else 1. */
+        private @Nullable Integer replicas;
 
         /** When messages are removed. */
         private RetentionPolicy retention = RetentionPolicy.Limits;
@@ -51,7 +51,12 @@ public class NatsBinderProperties {
         }
 
         public int getReplicas() {
-            return replicas;
+            return replicas == null ? 1 : replicas;
+        }
+
+        /** Whether the application has set the number of replicas. */
+        public boolean hasReplicas() {
+            return replicas != null;
         }
 
         public void setReplicas(int replicas) {

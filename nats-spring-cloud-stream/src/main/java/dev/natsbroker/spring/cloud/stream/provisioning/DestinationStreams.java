@@ -4,6 +4,7 @@ import dev.natsbroker.spring.cloud.stream.properties.NatsBinderProperties;
 import dev.natsbroker.spring.core.ConnectionCallback;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.JetStreamOperations;
+import dev.natsbroker.spring.topology.DefaultReplicas;
 import dev.natsbroker.spring.topology.Provision;
 import dev.natsbroker.spring.topology.StreamProvisioning;
 import io.nats.client.Connection;
@@ -164,6 +165,6 @@ final class DestinationStreams {
         if (defaults.getMaxAge() != null && !wish.letters()) {
             stream.maxAge(defaults.getMaxAge());
         }
-        return stream.build();
+        return defaults.hasReplicas() ? stream.build() : DefaultReplicas.of(stream.build());
     }
 }

@@ -91,7 +91,7 @@ public final class NatsProvisioner
     public ConsumerDestination provisionConsumerDestination(
             String name, @Nullable String group, ExtendedConsumerProperties<NatsConsumerProperties> properties) {
         // A binding with several destinations is bound for each of them.
- String binding = Objects.requireNonNullElse(properties.getBindingName(), "input") + " (" + name + ")";
+        String binding = Objects.requireNonNullElse(properties.getBindingName(), "input") + " (" + name + ")";
         try {
             InputDestination destination = input(name, group, properties);
             problems.set(binding, null);
