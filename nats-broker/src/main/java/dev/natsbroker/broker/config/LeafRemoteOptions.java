@@ -90,6 +90,25 @@ public record LeafRemoteOptions(
         return new Builder(urls);
     }
 
+    /** The same remote with other TLS; null for none. */
+    public LeafRemoteOptions withTls(@Nullable TlsOptions newTls) {
+        return new LeafRemoteOptions(
+                urls,
+                account,
+                credentials,
+                seed,
+                newTls,
+                hub,
+                denyImports,
+                denyExports,
+                shuffles,
+                isolates,
+                requestsIsolation,
+                ignoresDiscovered,
+                dialTimeout,
+                firstInfoTimeout);
+    }
+
     /** Leaves the seed out. */
     @Override
     public String toString() {

@@ -80,18 +80,24 @@ final class OperatorReader {
                         "default_sentinel");
     }
 
-    OperatorOptions options() {
+    /** What the file says, and of {@code base} what it does not speak of. */
+    OperatorOptions options(OperatorOptions base) {
+        boolean keepsTrust = operators.isEmpty() && trustedKeys.isEmpty();
+        boolean keepsResolver =
+                !hasResolver && (base.resolver() != null || base.accountUrl() != null || base.asksServers());
+        Map<String, String> preloaded = accounts.isEmpty() ? base.accounts() : accounts;
+        URI url = hasResolver || !preloaded.isEmpty() ? accountUrl : accountServer();
         return new OperatorOptions(
-                operators,
-                trustedKeys,
-                accounts,
-                resolver,
-                hasResolver || !accounts.isEmpty() ? accountUrl : accountServer(),
-                asksServers,
-                defaultSentinel,
-                resolverTls,
-                pinnedAccounts,
-                resolverLimits);
+                keepsTrust ? base.operators() : operators,
+                keepsTrust ? base.trustedKeys() : trustedKeys,
+                preloaded,
+                keepsResolver ? base.resolver() : resolver,
+                keepsResolver ? base.accountUrl() : url,
+                keepsResolver ? base.asksServers() : asksServers,
+                defaultSentinel == null ? base.defaultSentinel() : defaultSentinel,
+                resolverTls == null ? base.resolverTls() : resolverTls,
+                pinnedAccounts.isEmpty() ? base.pinnedAccounts() : pinnedAccounts,
+                keepsResolver ? base.resolverLimits() : resolverLimits);
     }
 
     /** The account server that the only operator names, which stands in for a resolver. The JWT is verified when the server starts. */

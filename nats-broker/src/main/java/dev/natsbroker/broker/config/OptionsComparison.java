@@ -246,7 +246,22 @@ final class OptionsComparison {
                         .exportSubjects(SubjectRules.allowAll())
                         .build());
         fixed("Gateway", options -> options.gateway().toBuilder().tls(null).build());
-        fixed("LeafNode", options -> options.leafNodes().toBuilder().tls(null).build());
+        fixed(
+                "LeafNode",
+                options -> options.leafNodes().toBuilder()
+                        .tls(null)
+                        .remotes(options.leafNodes().remotes().stream()
+                                .map(OptionsComparison::withoutKeyMaterial)
+                                .toList())
+                        .build());
+    }
+
+    /** Keys that are given in memory are renewed by others, as those in files are by their content. */
+    private static LeafRemoteOptions withoutKeyMaterial(LeafRemoteOptions remote) {
+        TlsOptions tls = remote.tls();
+        return tls == null
+                ? remote
+                : remote.withTls(tls.toBuilder().keyMaterial(null).build());
     }
 
     private void rest() {

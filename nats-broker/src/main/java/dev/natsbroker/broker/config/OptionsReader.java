@@ -10,19 +10,22 @@ import dev.natsbroker.broker.config.value.UnsupportedParts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Turns the values of one configuration file into options; each area of keys has its own reader. */
 final class OptionsReader {
     private final ConfigDocument document;
+    private final BrokerOptions base;
     private final BrokerOptionsBuilder options;
     private final Problems problems = new Problems();
     private final Keys keys = new Keys();
     private final OperatorReader operator;
     private boolean hasAuthorizationBlock;
-    private StaplingMode stapling = StaplingMode.OFF;
+    private @Nullable StaplingMode stapling;
 
     OptionsReader(ConfigDocument document, BrokerOptions base, ConfigFiles files, MappingCheck mappingCheck) {
         this.document = document;
+        this.base = base;
         this.options = base.toBuilder();
         ServerKeys.addTo(keys, options);
         LimitKeys.addTo(keys, options, problems);
@@ -94,7 +97,8 @@ final class OptionsReader {
         problems.guard(this::systemAccount);
         document.values().forEach((key, value) -> problems.guard(() -> readKey(key, value)));
         problems.conclude();
-        options.authorization(authorization -> authorization.operator(operator.options()));
+        options.authorization(authorization ->
+                authorization.operator(operator.options(base.authorization().operator())));
         if (!document.file().isEmpty()) {
             options.process(
                     process -> process.configFile(Path.of(document.file())).configDigest(document.digest()));
@@ -102,7 +106,11 @@ final class OptionsReader {
         try {
             List<String> notes = new ArrayList<>(document.notes());
             notes.addAll(problems.notes());
-            return new LoadedConfig(StaplingReader.apply(stapling, build()), problems.warnings(), notes, empty);
+            return new LoadedConfig(
+                    StaplingReader.apply(stapling == null ? StaplingReader.modeOf(base) : stapling, build()),
+                    problems.warnings(),
+                    notes,
+                    empty);
         } catch (IllegalArgumentException e) {
             throw new ConfigException(document.file() + ": " + e.getMessage());
         }

@@ -42,6 +42,12 @@ final class StaplingReader {
         };
     }
 
+    /** The mode of options that a file is read over. */
+    static StaplingMode modeOf(BrokerOptions options) {
+        TlsOptions tls = options.tls() == null ? options.webSocket().tls() : options.tls();
+        return tls == null ? StaplingMode.OFF : tls.stapling();
+    }
+
     /** The same mode for all ports that have TLS. */
     static BrokerOptions apply(StaplingMode mode, BrokerOptions options) {
         TlsOptions tls = options.tls();

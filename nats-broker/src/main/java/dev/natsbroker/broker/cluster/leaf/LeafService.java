@@ -114,7 +114,10 @@ public final class LeafService implements AutoCloseable {
     public Runnable prepare(BrokerOptions options) {
         TlsSetup ofPort = tlsOfPort(options, host);
         Map<LeafRemote, TlsDialer> ofRemotes = new HashMap<>();
-        remotes.forEach(remote -> ofRemotes.put(remote, tlsOf(remote.options(), host)));
+        // A reload that adds, removes or moves a remote has been refused.
+        for (int i = 0; i < remotes.size(); i++) {
+            ofRemotes.put(remotes.get(i), tlsOf(options.leafNodes().remotes().get(i), host));
+        }
         return () -> {
             nodes.use(ofPort);
             nodes.refresh();
