@@ -12,7 +12,7 @@ final class AccessChecks {
 
     /** Lists that allow everything when they are empty. */
     private static final Set<String> ALLOW_LISTS =
-            Set.of("allow", "allowedconnectiontypes", "allowedorigins", "pinnedcerts");
+            Set.of("allow", "allowedconnectiontypes", "allowedorigins", "pinnedcerts", "resolverpinnedaccounts");
 
     private static final Set<String> DENY_LISTS = Set.of("deny", "denyimports", "denyexports");
     private static final Set<String> PERMISSION_BLOCKS =
@@ -32,6 +32,7 @@ final class AccessChecks {
         }
         if (isOfBroker && type.isRecord()) {
             requirePermissions(setting);
+            requireCallout(setting);
             return;
         }
         boolean isList = Collection.class.isAssignableFrom(type);
@@ -55,6 +56,13 @@ final class AccessChecks {
         if (PERMISSION_BLOCKS.contains(setting.key()) && setting.text().isBlank() && !setting.hasChildren()) {
             throw setting.rejected("is empty, which would restrict nothing; list subjects under allow or deny, as in"
                     + " publish: {deny: \">\"}, or remove the property");
+        }
+    }
+
+    private static void requireCallout(Setting setting) {
+        if (setting.key().equals("authcallout") && setting.text().isBlank() && !setting.hasChildren()) {
+            throw setting.rejected(
+                    "is empty, so no service would be asked; set issuer and auth-users, or remove the property");
         }
     }
 

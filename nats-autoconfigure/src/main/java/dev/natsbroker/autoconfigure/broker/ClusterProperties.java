@@ -1,9 +1,11 @@
 package dev.natsbroker.autoconfigure.broker;
 
+import dev.natsbroker.broker.config.WriteTimeoutPolicy;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.bind.Name;
 
@@ -27,6 +29,8 @@ import org.springframework.boot.context.properties.bind.Name;
  * @param pingInterval Time between two PINGs.
  * @param pingMax Number of unanswered PINGs before a connection is stale.
  * @param writeDeadline Maximum time for one write. That of clients by default.
+ * @param connectRetries Number of further attempts to reach a server that others have told of. Use 0 for the default of 120.
+ * @param writeTimeout What follows a missed write deadline. Routes always retry, so close only gives a warning.
  */
 public record ClusterProperties(
         @Nullable String name,
@@ -45,7 +49,55 @@ public record ClusterProperties(
         @DefaultValue("false") boolean connectBackoff,
         @Nullable Duration pingInterval,
         @DefaultValue("0") int pingMax,
-        @Nullable Duration writeDeadline) {
+        @Nullable Duration writeDeadline,
+        @DefaultValue("0") int connectRetries,
+        @DefaultValue("default") WriteTimeoutPolicy writeTimeout) {
+
+    /** The constructor that Spring Boot binds. */
+    @ConstructorBinding
+    public ClusterProperties {}
+
+    /** @deprecated has the properties of version 0.2.0, and defaults for later ones: use the constructor with all components */
+    @Deprecated(since = "0.3.0")
+    public ClusterProperties(
+            @Nullable String name,
+            String host,
+            int port,
+            @Nullable String advertise,
+            boolean noAdvertise,
+            List<String> routes,
+            @Nullable String user,
+            @Nullable String password,
+            @Nullable Duration authTimeout,
+            NatsBrokerProperties.@Nullable Tls tls,
+            Permissions permissions,
+            int poolSize,
+            List<String> accounts,
+            boolean connectBackoff,
+            @Nullable Duration pingInterval,
+            int pingMax,
+            @Nullable Duration writeDeadline) {
+        this(
+                name,
+                host,
+                port,
+                advertise,
+                noAdvertise,
+                routes,
+                user,
+                password,
+                authTimeout,
+                tls,
+                permissions,
+                poolSize,
+                accounts,
+                connectBackoff,
+                pingInterval,
+                pingMax,
+                writeDeadline,
+                0,
+                WriteTimeoutPolicy.DEFAULT);
+    }
 
     /**
      * Subjects that the servers of a cluster exchange messages of.

@@ -11,7 +11,6 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.core.env.Environment;
 
 /**
  * A broker for the application itself, such as during development: on a free local port, with JetStream in a temporary folder,
@@ -28,8 +27,8 @@ class EmbeddedBrokerConfiguration {
     }
 
     @Bean
-    EmbeddedBrokerOptions embeddedNatsBrokerOptions(Environment environment, TemporaryStore store) {
-        return new EmbeddedBrokerOptions(environment, store);
+    EmbeddedBrokerOptions embeddedNatsBrokerOptions(BrokerBinding binding, TemporaryStore store) {
+        return new EmbeddedBrokerOptions(binding, store);
     }
 
     @Configuration(proxyBeanMethods = false)

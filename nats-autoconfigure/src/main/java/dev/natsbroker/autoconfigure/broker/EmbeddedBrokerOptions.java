@@ -1,17 +1,16 @@
 package dev.natsbroker.autoconfigure.broker;
 
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
-import org.springframework.core.env.Environment;
 
 /** Sets what an embedded broker has by default, where no property says otherwise. A configuration file is read after it. */
 final class EmbeddedBrokerOptions {
     private static final String LOCALHOST = "127.0.0.1";
 
-    private final Environment environment;
+    private final BrokerBinding binding;
     private final TemporaryStore store;
 
-    EmbeddedBrokerOptions(Environment environment, TemporaryStore store) {
-        this.environment = environment;
+    EmbeddedBrokerOptions(BrokerBinding binding, TemporaryStore store) {
+        this.binding = binding;
         this.store = store;
     }
 
@@ -25,12 +24,12 @@ final class EmbeddedBrokerOptions {
         if (isUnset("jetstream.enabled")) {
             options.jetStream(jetStream -> jetStream.enabled(true));
         }
-        if (isUnset("jetstream.store-dir") && isUnset("jetstream.storeDir")) {
+        if (isUnset("jetstream.store-dir")) {
             options.jetStream(jetStream -> jetStream.storeDirectory(store.folder()));
         }
     }
 
     private boolean isUnset(String property) {
-        return !environment.containsProperty(NatsBrokerProperties.PREFIX + "." + property);
+        return !binding.bound().isSet(property);
     }
 }

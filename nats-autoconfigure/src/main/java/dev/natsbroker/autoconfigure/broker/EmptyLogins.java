@@ -2,7 +2,6 @@ package dev.natsbroker.autoconfigure.broker;
 
 import dev.natsbroker.broker.config.AuthorizationOptions;
 import dev.natsbroker.broker.config.BrokerOptions;
-import dev.natsbroker.broker.config.OperatorOptions;
 import dev.natsbroker.broker.config.TlsOptions;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -46,6 +45,8 @@ final class EmptyLogins {
                     "authorization.password",
                     "authorization.token",
                     "authorization.users",
+                    "operator",
+                    "trusted-keys",
                     "accounts");
             for (String account : options.accounts().keySet()) {
                 requireUnset("accounts." + account + ".users", "accounts[" + account + "].users");
@@ -67,7 +68,7 @@ final class EmptyLogins {
         return authorization.user() != null
                 || authorization.token() != null
                 || authorization.callout() != null
-                || !authorization.operator().equals(OperatorOptions.NONE);
+                || authorization.operator().isEnabled();
     }
 
     private static boolean verifies(@Nullable TlsOptions tls) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -20,6 +21,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param rejectUnknownCluster Whether only the clusters that are named here may connect.
  * @param connectBackoff Whether the pauses between attempts get longer.
  * @param gateways Other clusters. One that knows the others is enough.
+ * @param writeDeadline Maximum time for one write. That of clients by default.
  */
 public record GatewayProperties(
         @Nullable String name,
@@ -32,7 +34,41 @@ public record GatewayProperties(
         @NestedConfigurationProperty NatsBrokerProperties.@Nullable Tls tls,
         @DefaultValue("false") boolean rejectUnknownCluster,
         @DefaultValue("false") boolean connectBackoff,
-        @DefaultValue List<Remote> gateways) {
+        @DefaultValue List<Remote> gateways,
+        @Nullable Duration writeDeadline) {
+
+    /** The constructor that Spring Boot binds. */
+    @ConstructorBinding
+    public GatewayProperties {}
+
+    /** @deprecated has the properties of version 0.2.0, and defaults for later ones: use the constructor with all components */
+    @Deprecated(since = "0.3.0")
+    public GatewayProperties(
+            @Nullable String name,
+            String host,
+            int port,
+            @Nullable String advertise,
+            @Nullable String user,
+            @Nullable String password,
+            @Nullable Duration authTimeout,
+            NatsBrokerProperties.@Nullable Tls tls,
+            boolean rejectUnknownCluster,
+            boolean connectBackoff,
+            List<Remote> gateways) {
+        this(
+                name,
+                host,
+                port,
+                advertise,
+                user,
+                password,
+                authTimeout,
+                tls,
+                rejectUnknownCluster,
+                connectBackoff,
+                gateways,
+                null);
+    }
 
     /**
      * Another cluster.

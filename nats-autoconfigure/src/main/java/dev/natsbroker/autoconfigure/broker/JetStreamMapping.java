@@ -9,10 +9,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
-import org.springframework.boot.convert.DurationStyle;
-import org.springframework.core.env.Environment;
 import org.springframework.util.unit.DataSize;
 
 /** Turns the properties of JetStream into options. */
@@ -41,9 +38,9 @@ final class JetStreamMapping {
     }
 
     /** As in a file, the block switches JetStream on unless it says otherwise. */
-    static void enableIfConfigured(BrokerOptionsBuilder options, Environment environment) {
+    static void enableIfConfigured(BrokerOptionsBuilder options, Iterable<ConfigurationPropertySource> sources) {
         boolean isConfigured = false;
-        for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+        for (ConfigurationPropertySource source : sources) {
             if (source.getConfigurationProperty(BLOCK.append("enabled")) != null) {
                 return;
             }
@@ -62,7 +59,7 @@ final class JetStreamMapping {
         }
         Duration interval;
         try {
-            interval = DurationStyle.detectAndParse(text.strip());
+            interval = Quantities.duration(text);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     NatsBrokerProperties.PREFIX + ".jetstream.sync-interval '" + text
@@ -107,10 +104,15 @@ final class JetStreamMapping {
     }
 
     private static long bytes(String name, @Nullable DataSize size) {
-        return size("jetstream." + name, size);
+        return size == null
+                ? JetStreamOptions.AUTOMATIC
+                : NatsBrokerOptionsMapper.bytes("jetstream." + name, size, Long.MAX_VALUE);
     }
 
+    /** As in a file, -1 is no limit for an account. */
     private static long size(String name, @Nullable DataSize size) {
-        return size == null ? JetStreamOptions.AUTOMATIC : NatsBrokerOptionsMapper.bytes(name, size, Long.MAX_VALUE);
+        return size == null || size.toBytes() == JetStreamAccountOptions.UNLIMITED
+                ? JetStreamAccountOptions.UNLIMITED
+                : NatsBrokerOptionsMapper.bytes(name, size, Long.MAX_VALUE);
     }
 }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -21,6 +22,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param reconnect Pause before a lost server is connected to again.
  * @param minVersion Oldest version of a server that may connect, such as 2.8.0. All by default.
  * @param remotes Servers that this one connects to as a leaf node.
+ * @param account Account of leaf nodes that connect without a login. The default one if it is not set.
+ * @param dialTimeout Maximum time for one attempt to connect to a remote. One second by default.
+ * @param writeDeadline Maximum time for one write. That of clients by default.
  */
 public record LeafNodesProperties(
         @DefaultValue("0.0.0.0") String host,
@@ -33,7 +37,45 @@ public record LeafNodesProperties(
         @DefaultValue("false") boolean isolateLeafnodeInterest,
         @DefaultValue("1s") Duration reconnect,
         @Nullable String minVersion,
-        @DefaultValue List<Remote> remotes) {
+        @DefaultValue List<Remote> remotes,
+        @Nullable String account,
+        @Nullable Duration dialTimeout,
+        @Nullable Duration writeDeadline) {
+
+    /** The constructor that Spring Boot binds. */
+    @ConstructorBinding
+    public LeafNodesProperties {}
+
+    /** @deprecated has the properties of version 0.2.0, and defaults for later ones: use the constructor with all components */
+    @Deprecated(since = "0.3.0")
+    public LeafNodesProperties(
+            String host,
+            int port,
+            @Nullable String advertise,
+            boolean noAdvertise,
+            List<User> users,
+            @Nullable Duration authTimeout,
+            NatsBrokerProperties.@Nullable Tls tls,
+            boolean isolateLeafnodeInterest,
+            Duration reconnect,
+            @Nullable String minVersion,
+            List<Remote> remotes) {
+        this(
+                host,
+                port,
+                advertise,
+                noAdvertise,
+                users,
+                authTimeout,
+                tls,
+                isolateLeafnodeInterest,
+                reconnect,
+                minVersion,
+                remotes,
+                null,
+                null,
+                null);
+    }
 
     /**
      * User of leaf nodes. Its text leaves the secret out.
@@ -43,13 +85,30 @@ public record LeafNodesProperties(
      * @param nkey Public NKey.
      * @param account Account that the leaf node extends. The default one if it is not set.
      * @param permissions What the leaf node may publish and subscribe to.
+     * @param proxyRequired Whether the leaf node has to connect through a trusted proxy.
      */
     public record User(
             @Nullable String user,
             @Nullable String password,
             @Nullable String nkey,
             @Nullable String account,
-            NatsBrokerProperties.@Nullable Permissions permissions) {
+            NatsBrokerProperties.@Nullable Permissions permissions,
+            @DefaultValue("false") boolean proxyRequired) {
+
+        /** The constructor that Spring Boot binds. */
+        @ConstructorBinding
+        public User {}
+
+        /** @deprecated has the properties of version 0.2.0, and defaults for later ones: use the constructor with all components */
+        @Deprecated(since = "0.3.0")
+        public User(
+                @Nullable String user,
+                @Nullable String password,
+                @Nullable String nkey,
+                @Nullable String account,
+                NatsBrokerProperties.@Nullable Permissions permissions) {
+            this(user, password, nkey, account, permissions, false);
+        }
 
         @Override
         public String toString() {
@@ -72,6 +131,9 @@ public record LeafNodesProperties(
      * @param isolateLeafnodeInterest Whether the other server is not told of the other leaf nodes of this one.
      * @param requestIsolation Whether the other server is asked not to tell this one of its other leaf nodes.
      * @param ignoreDiscoveredServers Whether only these URLs are tried, and none that the other server tells of.
+     * @param disabled Whether the remote is checked but not connected to.
+     * @param dialTimeout Maximum time for one attempt to connect. That of all remotes by default.
+     * @param firstInfoTimeout Further time for the other server to send its INFO.
      */
     public record Remote(
             @DefaultValue List<String> urls,
@@ -85,7 +147,47 @@ public record LeafNodesProperties(
             @DefaultValue("false") boolean noRandomize,
             @DefaultValue("false") boolean isolateLeafnodeInterest,
             @DefaultValue("false") boolean requestIsolation,
-            @DefaultValue("false") boolean ignoreDiscoveredServers) {
+            @DefaultValue("false") boolean ignoreDiscoveredServers,
+            @DefaultValue("false") boolean disabled,
+            @Nullable Duration dialTimeout,
+            @Nullable Duration firstInfoTimeout) {
+
+        /** The constructor that Spring Boot binds. */
+        @ConstructorBinding
+        public Remote {}
+
+        /** @deprecated has the properties of version 0.2.0, and defaults for later ones: use the constructor with all components */
+        @Deprecated(since = "0.3.0")
+        public Remote(
+                List<String> urls,
+                @Nullable String account,
+                @Nullable Path credentials,
+                @Nullable String nkey,
+                NatsBrokerProperties.@Nullable Tls tls,
+                boolean hub,
+                List<String> denyImports,
+                List<String> denyExports,
+                boolean noRandomize,
+                boolean isolateLeafnodeInterest,
+                boolean requestIsolation,
+                boolean ignoreDiscoveredServers) {
+            this(
+                    urls,
+                    account,
+                    credentials,
+                    nkey,
+                    tls,
+                    hub,
+                    denyImports,
+                    denyExports,
+                    noRandomize,
+                    isolateLeafnodeInterest,
+                    requestIsolation,
+                    ignoreDiscoveredServers,
+                    false,
+                    null,
+                    null);
+        }
 
         @Override
         public String toString() {

@@ -4,11 +4,8 @@ import dev.natsbroker.autoconfigure.binding.StrictBinding;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
-import dev.natsbroker.broker.config.TlsOptions;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
@@ -19,10 +16,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.HealthIndicator;
-import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
@@ -30,8 +25,6 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.Environment;
-import org.springframework.util.StringUtils;
 
 /**
  * Runs a broker in the application if {@code nats.broker.enabled} or {@code nats.broker.embedded} says so, unless there is one
@@ -50,28 +43,30 @@ import org.springframework.util.StringUtils;
 @ConditionalOnClass(NatsBroker.class)
 @Conditional(NatsBrokerAutoConfiguration.OnWish.class)
 @ConditionalOnMissingBean(NatsBroker.class)
-@EnableConfigurationProperties(NatsBrokerProperties.class)
-@Import({StrictBinding.class, EmbeddedBrokerConfiguration.class})
+@EnableConfigurationProperties({NatsBrokerProperties.class, AdditionalProperties.class})
+@Import({StrictBinding.class, BrokerBinding.class, EmbeddedBrokerConfiguration.class})
 public final class NatsBrokerAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
     BrokerOptions natsBrokerOptions(
             NatsBrokerProperties properties,
-            Environment environment,
+            AdditionalProperties additional,
+            BrokerBinding binding,
             ObjectProvider<SslBundles> sslBundles,
             ObjectProvider<EmbeddedBrokerOptions> embedded,
             ObjectProvider<NatsBrokerOptionsCustomizer> customizers) {
         NatsBrokerOptionsMapper mapper =
                 new NatsBrokerOptionsMapper(name -> sslBundles.getObject().getBundle(name));
         Consumer<BrokerOptionsBuilder> defaults = builder -> {
-            JetStreamMapping.enableIfConfigured(builder, environment);
+            JetStreamMapping.enableIfConfigured(builder, binding.bound().sources());
             embedded.ifAvailable(ofEmbedded -> ofEmbedded.applyTo(builder));
         };
-        BrokerOptionsBuilder builder = mapper.map(properties, defaults).toBuilder();
+        BrokerOptionsBuilder builder = mapper.map(properties, additional, defaults).toBuilder();
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         BrokerOptions options = builder.build();
-        new EmptyLogins(Binder.get(environment)).check(options);
+        new EmptyLogins(binding.bound().binder()).check(options);
+        binding.bound().warnOfProcessProperties();
         return options;
     }
 
@@ -81,32 +76,12 @@ public final class NatsBrokerAutoConfiguration {
             BrokerOptions options,
             ApplicationEventPublisher events,
             NatsBrokerProperties properties,
+            AdditionalProperties additional,
             ObjectProvider<SslBundles> sslBundles) {
+        TrustMapping.requireInForce(additional, options);
         NatsBrokerLifecycle lifecycle = new NatsBrokerLifecycle(options, events);
-        watchBundle(options.tls(), properties.tls(), sslBundles, lifecycle, TlsMapping::renewed);
-        watchBundle(
-                options.webSocket().tls(),
-                properties.websocket().tls(),
-                sslBundles,
-                lifecycle,
-                TlsMapping::renewedForWebSocket);
+        BundleReload.watch(properties, options, sslBundles::getObject, lifecycle);
         return lifecycle;
-    }
-
-    private static void watchBundle(
-            @Nullable TlsOptions used,
-            NatsBrokerProperties.@Nullable Tls properties,
-            ObjectProvider<SslBundles> sslBundles,
-            NatsBrokerLifecycle lifecycle,
-            BiFunction<BrokerOptions, SslBundle, BrokerOptions> renewed) {
-        String bundle = properties == null ? null : properties.bundle();
-        boolean isInUse = used != null && used.keyMaterial() != null;
-        if (isInUse && StringUtils.hasText(bundle)) {
-            sslBundles
-                    .getObject()
-                    .addBundleUpdateHandler(
-                            bundle, reloaded -> lifecycle.useKeys(options -> renewed.apply(options, reloaded)));
-        }
     }
 
     @Bean

@@ -15,6 +15,7 @@ import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.config.MonitorOptions;
 import dev.natsbroker.broker.config.TimingOptions;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -24,9 +25,10 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.ssl.PropertiesSslBundle;
 import org.springframework.boot.autoconfigure.ssl.SslProperties;
 import org.springframework.boot.context.properties.bind.BindHandler;
-import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundle;
@@ -55,14 +57,19 @@ public final class NatsBrokerOptionsMapper {
      * @throws dev.natsbroker.broker.config.conf.ConfigException if the configuration file cannot be read or has errors
      */
     public static BrokerOptions bind(Environment environment) {
-        Binder binder = Binder.get(environment);
         BindHandler strict = new StrictBinding()
                 .apply(new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter()));
-        NatsBrokerProperties properties =
-                binder.bindOrCreate(NatsBrokerProperties.PREFIX, Bindable.of(NatsBrokerProperties.class), strict);
-        BrokerOptions options = new NatsBrokerOptionsMapper(name -> bundle(binder, name))
-                .map(properties, builder -> JetStreamMapping.enableIfConfigured(builder, environment));
-        new EmptyLogins(binder).check(options);
+        BoundProperties bound = BoundProperties.bind(
+                ConfigurationPropertySources.get(environment),
+                new PropertySourcesPlaceholdersResolver(environment),
+                strict);
+        BrokerOptions options = new NatsBrokerOptionsMapper(name -> bundle(Binder.get(environment), name))
+                .map(
+                        bound.properties(),
+                        bound.additional(),
+                        builder -> JetStreamMapping.enableIfConfigured(builder, bound.sources()));
+        new EmptyLogins(bound.binder()).check(options);
+        TrustMapping.requireInForce(bound.additional(), options);
         return options;
     }
 
@@ -79,20 +86,22 @@ public final class NatsBrokerOptionsMapper {
     }
 
     /**
-     * The options that these properties ask for; the configuration file that they name wins over them.
+     * The options that these properties ask for; the configuration file that they name wins over them. Operator mode, auth callout, proxies and
+     * OCSP are not among them: {@link #bind} reads all properties.
      *
      * @throws IllegalArgumentException if a value is out of its range, or contradicts another one
      * @throws dev.natsbroker.broker.config.conf.ConfigException if the configuration file cannot be read or has errors
      */
     public BrokerOptions map(NatsBrokerProperties properties) {
-        return map(properties, builder -> {});
+        return map(properties, Defaults.of(AdditionalProperties.class), builder -> {});
     }
 
     /** The same with {@code defaults}, which add to the properties; the file wins over both. */
-    BrokerOptions map(NatsBrokerProperties properties, Consumer<BrokerOptionsBuilder> defaults) {
-        BrokerOptionsBuilder builder = withoutFile(properties);
+    BrokerOptions map(
+            NatsBrokerProperties properties, AdditionalProperties additional, Consumer<BrokerOptionsBuilder> defaults) {
+        BrokerOptionsBuilder builder = withoutFile(properties, additional);
         defaults.accept(builder);
-        BrokerOptions options = builder.build();
+        BrokerOptions options = new TrustMapping(tls).addTo(builder.build(), additional);
         if (properties.configFile() != null) {
             options = withFile(properties.configFile(), options);
         }
@@ -107,10 +116,10 @@ public final class NatsBrokerOptionsMapper {
         return loaded.options();
     }
 
-    private BrokerOptionsBuilder withoutFile(NatsBrokerProperties properties) {
-        SecurityMapping security = new SecurityMapping();
+    private BrokerOptionsBuilder withoutFile(NatsBrokerProperties properties, AdditionalProperties additional) {
+        SecurityMapping security = new SecurityMapping(additional);
         ServersMapping servers = new ServersMapping(tls);
-        BrokerOptionsBuilder options = BrokerOptions.builder()
+        return BrokerOptions.builder()
                 .listen(listen -> listen.host(properties.host())
                         .port(properties.port())
                         .proxyProtocol(properties.proxyProtocol()))
@@ -126,17 +135,22 @@ public final class NatsBrokerOptionsMapper {
                 .systemAccount(textOrNull(properties.systemAccount()))
                 .noSystemAccount(properties.noSystemAccount())
                 .allowNonTls(properties.allowNonTls())
-                .jetStream(jetStream -> JetStreamMapping.server(jetStream, properties.jetstream()))
+                .jetStream(jetStream -> JetStreamMapping.server(jetStream, properties.jetstream())
+                        .extensionHint(additional.jetstream().extensionHint())
+                        .defaultDomains(additional.defaultJsDomain()))
                 .engine(engine -> engine.eventLoops(properties.engine().eventLoops())
                         .transport(properties.engine().transport()))
-                .webSocket(webSocket -> WebSocketMapping.map(webSocket, properties.websocket(), tls))
-                .cluster(cluster -> servers.cluster(cluster, properties.cluster()))
-                .leafNodes(leafNodes -> servers.leafNodes(leafNodes, properties.leafNodes()))
-                .gateway(gateway -> servers.gateway(gateway, properties.gateway()));
-        if (properties.tls() != null) {
-            options.tls(tls.map(properties.tls()));
-        }
-        return options;
+                .webSocket(webSocket -> WebSocketMapping.map(
+                        webSocket,
+                        properties.websocket(),
+                        tls.ofPort(
+                                "websocket.tls",
+                                properties.websocket().tls(),
+                                additional.websocket().tls())))
+                .cluster(cluster -> servers.cluster(cluster, properties.cluster(), additional.cluster()))
+                .leafNodes(leafNodes -> servers.leafNodes(leafNodes, properties.leafNodes(), additional.leafNodes()))
+                .gateway(gateway -> servers.gateway(gateway, properties.gateway(), additional.gateway()))
+                .tls(tls.ofPort("tls", properties.tls(), additional.tls()));
     }
 
     private static IdentityOptions.Builder identity(IdentityOptions.Builder identity, NatsBrokerProperties properties) {
@@ -250,6 +264,11 @@ public final class NatsBrokerOptionsMapper {
 
     private static int orDefault(int value, int defaultValue) {
         return value == 0 ? defaultValue : value;
+    }
+
+    /** As in a file, zero stands for the default. */
+    static @Nullable Duration durationOrNull(@Nullable Duration duration) {
+        return duration == null || duration.isZero() ? null : duration;
     }
 
     /** An empty text is as good as none: a placeholder that resolves to nothing leaves one. */

@@ -20,13 +20,23 @@ import org.springframework.util.unit.DataSize;
 final class SecurityMapping {
     private static final int ALL_PERCENT = 100;
 
+    private final AdditionalProperties additional;
+
+    SecurityMapping(AdditionalProperties additional) {
+        this.additional = additional;
+    }
+
     AuthorizationOptions.Builder authorization(AuthorizationOptions.Builder options, NatsBrokerProperties properties) {
         NatsBrokerProperties.Authorization authorization = properties.authorization();
         return options.user(NatsBrokerOptionsMapper.textOrNull(authorization.user()))
                 .password(NatsBrokerOptionsMapper.textOrNull(authorization.password()))
                 .token(NatsBrokerOptionsMapper.textOrNull(authorization.token()))
                 .timeout(authorization.timeout())
-                .users(users("authorization.users", authorization.users()))
+                .users(users(
+                        "authorization.users",
+                        authorization.users(),
+                        additional.authorization().users()))
+                .proxyRequired(additional.authorization().proxyRequired())
                 .defaultPermissions(permissions(authorization.defaultPermissions()))
                 .noAuthUser(NatsBrokerOptionsMapper.textOrNull(properties.noAuthUser()));
     }
@@ -34,15 +44,21 @@ final class SecurityMapping {
     Map<String, AccountOptions> accounts(Map<String, NatsBrokerProperties.Account> properties) {
         Map<String, AccountOptions> accounts = new LinkedHashMap<>();
         properties.forEach((name, account) -> accounts.put(name, account(name, account)));
+        additional
+                .accounts()
+                .keySet()
+                .forEach(name -> accounts.computeIfAbsent(
+                        name, onlyThere -> account(name, Defaults.of(NatsBrokerProperties.Account.class))));
         return accounts;
     }
 
-    private static AccountOptions account(String name, NatsBrokerProperties.Account account) {
+    private AccountOptions account(String name, NatsBrokerProperties.Account account) {
         String path = "accounts." + name;
+        AdditionalProperties.Account more = additional.accounts().getOrDefault(name, AdditionalProperties.Account.NONE);
         return new AccountOptions(
                 name,
-                users(path + ".users", account.users()),
-                limits(path, account.limits()),
+                users(path + ".users", account.users(), more.users()),
+                limits(path, account.limits(), more.limits().maxLeafnodes()),
                 mappings(path + ".mappings", account.mappings()),
                 permissions(account.defaultPermissions()),
                 JetStreamMapping.account(path + ".jetstream", account.jetstream()),
@@ -59,22 +75,28 @@ final class SecurityMapping {
         }
     }
 
-    private static AccountLimits limits(String path, NatsBrokerProperties.AccountLimits limits) {
+    private static AccountLimits limits(String path, NatsBrokerProperties.AccountLimits limits, int maxLeafNodes) {
         DataSize maxPayload = limits.maxPayload();
         return new AccountLimits(
                 limits.maxConnections(),
                 limits.maxSubscriptions(),
-                maxPayload == null
+                maxPayload == null || maxPayload.toBytes() == AccountLimits.UNLIMITED
                         ? AccountLimits.UNLIMITED
                         : NatsBrokerOptionsMapper.intBytes(path + ".limits.max-payload", maxPayload),
-                AccountLimits.UNLIMITED);
+                maxLeafNodes);
     }
 
-    private static List<UserOptions> users(String path, List<NatsBrokerProperties.User> users) {
-        return users.stream().map(user -> user(path, user)).toList();
+    private static List<UserOptions> users(
+            String path, List<NatsBrokerProperties.User> users, List<AdditionalProperties.User> additional) {
+        List<AdditionalProperties.User> behindProxy = additional.stream()
+                .filter(AdditionalProperties.User::proxyRequired)
+                .toList();
+        return users.stream()
+                .map(user -> user(path, user, behindProxy.stream().anyMatch(entry -> entry.is(user))))
+                .toList();
     }
 
-    static UserOptions user(String path, NatsBrokerProperties.User user) {
+    static UserOptions user(String path, NatsBrokerProperties.User user, boolean proxyRequired) {
         String name = NatsBrokerOptionsMapper.textOrNull(user.user());
         String nkey = NatsBrokerOptionsMapper.textOrNull(user.nkey());
         String password = NatsBrokerOptionsMapper.textOrNull(user.password());
@@ -83,7 +105,12 @@ final class SecurityMapping {
         }
         try {
             return new UserOptions(
-                    name, password, nkey, permissions(user.permissions()), user.allowedConnectionTypes());
+                    name,
+                    password,
+                    nkey,
+                    permissions(user.permissions()),
+                    user.allowedConnectionTypes(),
+                    proxyRequired);
         } catch (IllegalArgumentException e) {
             throw problem(path, String.valueOf(e.getMessage()));
         }

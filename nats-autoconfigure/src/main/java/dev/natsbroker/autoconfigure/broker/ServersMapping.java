@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.broker;
 
+import static dev.natsbroker.autoconfigure.broker.NatsBrokerOptionsMapper.durationOrNull;
 import static dev.natsbroker.autoconfigure.broker.NatsBrokerOptionsMapper.textOrNull;
 
 import dev.natsbroker.broker.config.ClusterOptions;
@@ -10,6 +11,8 @@ import dev.natsbroker.broker.config.LeafUser;
 import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.config.ServerUrl;
 import dev.natsbroker.broker.config.TlsOptions;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +25,8 @@ final class ServersMapping {
         this.tls = tls;
     }
 
-    ClusterOptions.Builder cluster(ClusterOptions.Builder options, ClusterProperties properties) {
+    ClusterOptions.Builder cluster(
+            ClusterOptions.Builder options, ClusterProperties properties, AdditionalProperties.Port additional) {
         return options.name(textOrNull(properties.name()))
                 .host(properties.host())
                 .port(properties.port())
@@ -31,7 +35,7 @@ final class ServersMapping {
                 .routes(urls("cluster.routes", properties.routes()))
                 .login(login("cluster", properties.user(), properties.password()))
                 .timeout(properties.authTimeout())
-                .tls(ofServers(properties.tls()))
+                .tls(ofServers(tls.ofPort("cluster.tls", properties.tls(), additional.tls())))
                 .importSubjects(SecurityMapping.rules(properties.permissions().imported()))
                 .exportSubjects(SecurityMapping.rules(properties.permissions().exported()))
                 .poolSize(properties.poolSize())
@@ -39,57 +43,83 @@ final class ServersMapping {
                 .connectBackoff(properties.connectBackoff())
                 .pingInterval(properties.pingInterval())
                 .pingMax(properties.pingMax())
+                .connectRetries(properties.connectRetries())
+                .writeTimeout(properties.writeTimeout())
                 .writeDeadline(properties.writeDeadline());
     }
 
-    GatewayOptions.Builder gateway(GatewayOptions.Builder options, GatewayProperties properties) {
+    GatewayOptions.Builder gateway(
+            GatewayOptions.Builder options, GatewayProperties properties, AdditionalProperties.Port additional) {
         return options.name(textOrNull(properties.name()))
                 .host(properties.host())
                 .port(properties.port())
                 .advertise(textOrNull(properties.advertise()))
                 .login(login("gateway", properties.user(), properties.password()))
                 .timeout(properties.authTimeout())
-                .tls(ofServers(properties.tls()))
+                .tls(ofServers(tls.ofPort("gateway.tls", properties.tls(), additional.tls())))
                 .rejectsUnknown(properties.rejectUnknownCluster())
                 .connectBackoff(properties.connectBackoff())
+                .writeDeadline(durationOrNull(properties.writeDeadline()))
                 .remotes(properties.gateways().stream()
                         .map(remote -> new GatewayOptions.Remote(
                                 remote.name(), urls("gateway.gateways." + remote.name() + ".urls", remote.urls())))
                         .toList());
     }
 
-    LeafNodeOptions.Builder leafNodes(LeafNodeOptions.Builder options, LeafNodesProperties properties) {
+    LeafNodeOptions.Builder leafNodes(
+            LeafNodeOptions.Builder options, LeafNodesProperties properties, AdditionalProperties.Port additional) {
         return options.host(properties.host())
                 .port(properties.port())
                 .advertise(textOrNull(properties.advertise()))
                 .noAdvertise(properties.noAdvertise())
                 .users(properties.users().stream().map(ServersMapping::leafUser).toList())
                 .authTimeout(properties.authTimeout())
-                .tls(properties.tls() == null ? null : tls.map(properties.tls()))
+                .tls(tls.ofPort("leaf-nodes.tls", properties.tls(), additional.tls()))
                 .isolates(properties.isolateLeafnodeInterest())
                 .reconnect(properties.reconnect())
                 .minVersion(textOrNull(properties.minVersion()))
-                .remotes(properties.remotes().stream().map(this::leafRemote).toList());
+                .account(textOrNull(properties.account()))
+                .writeDeadline(durationOrNull(properties.writeDeadline()))
+                .remotes(leafRemotes(properties));
+    }
+
+    /** As in a file, a disabled remote is checked and left out. */
+    private List<LeafRemoteOptions> leafRemotes(LeafNodesProperties properties) {
+        List<LeafRemoteOptions> remotes = new ArrayList<>();
+        for (LeafNodesProperties.Remote remote : properties.remotes()) {
+            LeafRemoteOptions options = leafRemote(remote, durationOrNull(properties.dialTimeout()));
+            if (!remote.disabled()) {
+                remotes.add(options);
+            }
+        }
+        return remotes;
+    }
+
+    /** The URLs of a remote as its options have them. */
+    static List<ServerUrl> urlsOf(LeafNodesProperties.Remote remote) {
+        String path = "leaf-nodes.remotes.urls";
+        if (remote.urls().isEmpty()) {
+            throw problem(path, "there is none; use nats-leaf://host:port");
+        }
+        return urls(path, remote.urls()).stream().map(ServersMapping::leafUrl).toList();
     }
 
     private static LeafUser leafUser(LeafNodesProperties.User user) {
         NatsBrokerProperties.User login =
                 new NatsBrokerProperties.User(user.user(), user.password(), user.nkey(), user.permissions(), Set.of());
-        return new LeafUser(SecurityMapping.user("leaf-nodes.users", login), textOrNull(user.account()));
+        return new LeafUser(
+                SecurityMapping.user("leaf-nodes.users", login, user.proxyRequired()), textOrNull(user.account()));
     }
 
-    private LeafRemoteOptions leafRemote(LeafNodesProperties.Remote remote) {
-        String path = "leaf-nodes.remotes.urls";
-        if (remote.urls().isEmpty()) {
-            throw problem(path, "there is none; use nats-leaf://host:port");
-        }
-        return LeafRemoteOptions.builder(urls(path, remote.urls()).stream()
-                        .map(ServersMapping::leafUrl)
-                        .toList())
+    private LeafRemoteOptions leafRemote(LeafNodesProperties.Remote remote, @Nullable Duration dialTimeoutOfAll) {
+        Duration dialTimeout = durationOrNull(remote.dialTimeout());
+        return LeafRemoteOptions.builder(urlsOf(remote))
+                .dialTimeout(dialTimeout == null ? dialTimeoutOfAll : dialTimeout)
+                .firstInfoTimeout(durationOrNull(remote.firstInfoTimeout()))
                 .account(textOrNull(remote.account()))
                 .credentials(remote.credentials())
                 .seed(textOrNull(remote.nkey()))
-                .tls(remote.tls() == null ? null : tls.map(remote.tls()))
+                .tls(remote.tls() == null ? null : tls.map("leaf-nodes.remotes.tls", remote.tls()))
                 .hub(remote.hub())
                 .denyImports(remote.denyImports())
                 .denyExports(remote.denyExports())
@@ -113,10 +143,8 @@ final class ServersMapping {
     }
 
     /** As in a file, all servers have to show a certificate. */
-    private @Nullable TlsOptions ofServers(NatsBrokerProperties.@Nullable Tls properties) {
-        return properties == null
-                ? null
-                : tls.map(properties).toBuilder().verify(true).build();
+    private static @Nullable TlsOptions ofServers(@Nullable TlsOptions tls) {
+        return tls == null ? null : tls.toBuilder().verify(true).build();
     }
 
     private static @Nullable ServerLogin login(String path, @Nullable String user, @Nullable String password) {

@@ -1,7 +1,7 @@
 package dev.natsbroker.autoconfigure.broker;
 
-import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.HandshakeFirst;
+import dev.natsbroker.broker.config.OcspPeerOptions;
 import dev.natsbroker.broker.config.TlsCertificate;
 import dev.natsbroker.broker.config.TlsKeyMaterial;
 import dev.natsbroker.broker.config.TlsOptions;
@@ -13,32 +13,64 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslManagerBundle;
 
 /** Maps TLS from files or an SSL bundle. */
 final class TlsMapping {
-    private static final String PREFIX = NatsBrokerProperties.PREFIX + ".tls.";
-
     private final Function<String, SslBundle> bundles;
 
     TlsMapping(Function<String, SslBundle> bundles) {
         this.bundles = bundles;
     }
 
-    TlsOptions map(NatsBrokerProperties.Tls tls) {
+    /** TLS of a port that others connect to; null if it has none. */
+    @Nullable
+    TlsOptions ofPort(String path, NatsBrokerProperties.@Nullable Tls tls, AdditionalProperties.Tls additional) {
+        OcspPeerOptions ocspPeer = ocspPeer(path + ".ocsp-peer", additional.ocspPeer());
+        if (tls == null && ocspPeer != null) {
+            throw new IllegalArgumentException(NatsBrokerProperties.PREFIX + "." + path
+                    + ".ocsp-peer is set for a port without TLS; set " + path + ".bundle, or cert-file and key-file");
+        }
+        return tls == null
+                ? null
+                : map(path, tls).toBuilder().ocspPeer(ocspPeer).build();
+    }
+
+    private static @Nullable OcspPeerOptions ocspPeer(String path, AdditionalProperties.@Nullable OcspPeer peer) {
+        if (peer == null) {
+            return null;
+        }
+        Boolean verify = peer.verify();
+        if (verify == null) {
+            throw new IllegalArgumentException(NatsBrokerProperties.PREFIX + "." + path
+                    + " has no verify, so no certificate would be checked; set verify to true or false");
+        }
+        return verify
+                ? new OcspPeerOptions(
+                        peer.caTimeout(),
+                        peer.allowedClockskew(),
+                        peer.warnOnly(),
+                        peer.unknownIsGood(),
+                        peer.allowWhenCaUnreachable(),
+                        peer.cacheTtlWhenNextUpdateUnset())
+                : null;
+    }
+
+    /** @param path the name of the block, for messages */
+    TlsOptions map(String path, NatsBrokerProperties.Tls tls) {
+        String prefix = NatsBrokerProperties.PREFIX + "." + path + ".";
         TlsOptions.Builder options = TlsOptions.builder();
         String bundleName = NatsBrokerOptionsMapper.textOrNull(tls.bundle());
         if (bundleName != null) {
-            requireNoFiles(bundleName, tls);
+            requireNoFiles(prefix, bundleName, tls);
             addBundle(options, bundles.apply(bundleName));
         }
         if (!tls.cipherSuites().isEmpty()) {
             options.cipherSuites(tls.cipherSuites());
         }
         if (tls.minVersion() != null) {
-            options.minVersion(version(tls.minVersion()));
+            options.minVersion(version(prefix, tls.minVersion()));
         }
         return options.certFile(tls.certFile())
                 .keyFile(tls.keyFile())
@@ -52,7 +84,7 @@ final class TlsMapping {
                 .allowInsecureCipherSuites(tls.allowInsecureCipherSuites())
                 .curvePreferences(tls.curvePreferences())
                 .timeout(tls.timeout().isZero() ? TlsOptions.defaults().timeout() : tls.timeout())
-                .handshakeFirst(handshakeFirst(tls.handshakeFirst()))
+                .handshakeFirst(handshakeFirst(prefix, tls.handshakeFirst()))
                 .connectionRateLimit(tls.connectionRateLimit())
                 .pinnedCerts(tls.pinnedCerts().stream()
                         .map(hash -> hash.toLowerCase(Locale.ROOT))
@@ -60,32 +92,15 @@ final class TlsMapping {
                 .build();
     }
 
-    private static void requireNoFiles(String bundle, NatsBrokerProperties.Tls tls) {
+    private static void requireNoFiles(String prefix, String bundle, NatsBrokerProperties.Tls tls) {
         boolean files = tls.certFile() != null
                 || tls.keyFile() != null
                 || tls.caFile() != null
                 || !tls.certs().isEmpty();
         if (files) {
-            throw new IllegalArgumentException(PREFIX + "bundle '" + bundle + "' is set beside files; "
+            throw new IllegalArgumentException(prefix + "bundle '" + bundle + "' is set beside files; "
                     + "keep the bundle, or cert-file, key-file, ca-file and certs");
         }
-    }
-
-    /** The options with the keys of a bundle that has been reloaded, for the client listener. */
-    static BrokerOptions renewed(BrokerOptions options, SslBundle reloaded) {
-        return options.toBuilder().tls(renewed(options.tls(), reloaded)).build();
-    }
-
-    /** The same for the port of WebSocket clients. */
-    static BrokerOptions renewedForWebSocket(BrokerOptions options, SslBundle reloaded) {
-        TlsOptions tls = renewed(options.webSocket().tls(), reloaded);
-        return options.toBuilder().webSocket(webSocket -> webSocket.tls(tls)).build();
-    }
-
-    private static @Nullable TlsOptions renewed(@Nullable TlsOptions tls, SslBundle reloaded) {
-        return tls == null
-                ? null
-                : tls.toBuilder().keyMaterial(keyMaterial(reloaded)).build();
     }
 
     static TlsKeyMaterial keyMaterial(SslBundle bundle) {
@@ -105,33 +120,33 @@ final class TlsMapping {
         }
     }
 
-    private static TlsVersion version(String text) {
+    private static TlsVersion version(String prefix, String text) {
         for (TlsVersion version : TlsVersion.values()) {
             if (version.text().equals(text)) {
                 return version;
             }
         }
-        throw new IllegalArgumentException(PREFIX + "min-version '" + text + "' is not supported: use 1.2 or 1.3");
+        throw new IllegalArgumentException(prefix + "min-version '" + text + "' is not supported: use 1.2 or 1.3");
     }
 
-    private static HandshakeFirst handshakeFirst(String text) {
+    private static HandshakeFirst handshakeFirst(String prefix, String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "true", "on" -> HandshakeFirst.ON;
             case "false", "off" -> HandshakeFirst.OFF;
-            case "auto" -> HandshakeFirst.auto(HandshakeFirst.DEFAULT_FALLBACK);
-            default -> HandshakeFirst.auto(fallback(text));
+            case "auto", "auto_fallback" -> HandshakeFirst.auto(HandshakeFirst.DEFAULT_FALLBACK);
+            default -> HandshakeFirst.auto(fallback(prefix, text));
         };
     }
 
-    private static Duration fallback(String text) {
+    private static Duration fallback(String prefix, String text) {
         Duration fallback;
         try {
-            fallback = DurationStyle.detectAndParse(text);
+            fallback = Quantities.duration(text);
         } catch (IllegalArgumentException e) {
             fallback = Duration.ZERO;
         }
         if (fallback.isZero() || fallback.isNegative()) {
-            throw new IllegalArgumentException(PREFIX + "handshake-first '" + text
+            throw new IllegalArgumentException(prefix + "handshake-first '" + text
                     + "' is invalid: use true, false, auto, or a time such as 250ms");
         }
         return fallback;

@@ -1,10 +1,11 @@
 package dev.natsbroker.autoconfigure.broker;
 
+import static dev.natsbroker.autoconfigure.broker.NatsBrokerOptionsMapper.durationOrNull;
 import static dev.natsbroker.autoconfigure.broker.NatsBrokerOptionsMapper.textOrNull;
 
 import dev.natsbroker.broker.config.AuthorizationOptions;
+import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.config.WebSocketOptions;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Maps the port for WebSocket clients. */
@@ -12,11 +13,11 @@ final class WebSocketMapping {
     private WebSocketMapping() {}
 
     static WebSocketOptions.Builder map(
-            WebSocketOptions.Builder options, WebSocketProperties properties, TlsMapping tls) {
+            WebSocketOptions.Builder options, WebSocketProperties properties, @Nullable TlsOptions tls) {
         return options.host(properties.host())
                 .port(properties.port())
                 .advertise(textOrNull(properties.advertise()))
-                .tls(properties.tls() == null ? null : tls.map(properties.tls()))
+                .tls(tls)
                 .noTls(properties.noTls())
                 .sameOrigin(properties.sameOrigin())
                 .allowedOrigins(properties.allowedOrigins())
@@ -40,10 +41,5 @@ final class WebSocketMapping {
                 .timeout(durationOrNull(properties.authTimeout()))
                 .noAuthUser(textOrNull(properties.noAuthUser()))
                 .build();
-    }
-
-    /** As in a file, zero stands for the default. */
-    private static @Nullable Duration durationOrNull(@Nullable Duration duration) {
-        return duration == null || duration.isZero() ? null : duration;
     }
 }

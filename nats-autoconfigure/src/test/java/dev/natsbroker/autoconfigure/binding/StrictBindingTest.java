@@ -272,7 +272,6 @@ class StrictBindingTest {
             leaf-nodes.users: [{user: a, password: b, account: ''}]          | users[0].account
             leaf-nodes.remotes: [{urls: 'nats://127.0.0.1', deny-exports: }] | deny-exports
             tls: {pinned-certs: []}                                          | pinned-certs
-            authorization.default-permissions: {publish: 'orders.>'}         | default-permissions.publish
             """)
     void shouldRejectEmptyValuesThatWouldMeanOpen(String block, String property) {
         assertThatThrownBy(() -> broker(block)).hasStackTraceContaining(property);

@@ -59,8 +59,9 @@ class NatsBrokerPropertiesMetadataTest {
     }
 
     @Test
-    void shouldNameThePropertiesOnTheConfigurationPage() throws Exception {
-        String page = Files.readString(Path.of("../docs/configuration.md"));
+    void shouldNameThePropertiesInTheManual() throws Exception {
+        String page = Files.readString(Path.of("../docs/configuration.md"))
+                + Files.readString(Path.of("../docs/embedding.md"));
         Set<String> names = properties().stream()
                 .map(property -> property.path("name").asString())
                 .collect(Collectors.toSet());
@@ -80,6 +81,7 @@ class NatsBrokerPropertiesMetadataTest {
                         .contains(name))
                 .filteredOn(name -> !name.startsWith("nats.broker.authorization.default-permissions."))
                 .filteredOn(name -> !name.matches("nats[.]broker[.](websocket|cluster|leaf-nodes|gateway)[.]tls[.].*"))
+                .filteredOn(name -> !name.startsWith("nats.broker.resolver-tls."))
                 .allSatisfy(name -> assertThat(onPage).contains(name));
         assertThat(onPage)
                 .filteredOn(name -> !name.equals("nats.broker.authorization.default-permissions"))

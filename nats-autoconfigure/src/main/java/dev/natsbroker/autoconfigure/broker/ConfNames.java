@@ -1,0 +1,101 @@
+package dev.natsbroker.autoconfigure.broker;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The keys of {@code nats.conf} whose property has another name, and those that only give a warning here as there. */
+final class ConfNames {
+    static final String LEAF_NODES = "/leafnodes";
+    static final String ACCOUNT = "/accounts/[^/]+";
+    static final String REMOTE = LEAF_NODES + "/remotes/\\d+";
+    static final String USER = "(?:/authorization|" + ACCOUNT + "|" + LEAF_NODES + ")/users/\\d+";
+    static final String PERMISSIONS =
+            "(?:" + USER + "/permissions|(?:/authorization|" + ACCOUNT + ")/defaultpermissions)";
+    static final String PORT = "/websocket|/cluster|/gateway|" + LEAF_NODES;
+
+    /** In the order in which they apply: the name of a block comes before those in it. */
+    private static final List<Block> RENAMED = List.of(
+            // NATS_BROKER_LEAF_NODES_LISTEN has no dashes that tell where an element ends.
+            Block.of("", "leaf.nodes=leaf-nodes"),
+            Block.of("", """
+                    ping-interval=ping.interval ping-max=ping.max
+                    lame-duck-duration=lame-duck.duration lame-duck-grace-period=lame-duck.grace-period
+                    debug=log.debug trace=log.trace trace-verbose=log.trace-verbose trace-headers=log.trace-headers
+                    logtime=log.time logtime-utc=log.time-utc log-file=log.file log-size-limit=log.size-limit
+                    log-max-num=log.max-files syslog=log.syslog remote-syslog=log.remote-syslog
+                    max-traced-msg-len=log.max-traced-message-length monitor-port=http-port store-dir=jetstream.store-dir
+                    max-conn=max-connections max-subs=max-subscriptions operators=operator"""),
+            Block.of("/jetstream", "max-mem=max-memory-store max-mem-store=max-memory-store max-file=max-file-store"),
+            Block.of(ACCOUNT + "/jetstream", "max-mem=max-memory max-store=max-file max-disk=max-file"),
+            Block.of(
+                    ACCOUNT + "/limits", "max-conn=max-connections max-subs=max-subscriptions max-leafs=max-leafnodes"),
+            Block.of(
+                    ACCOUNT + "/imports/\\d+",
+                    "stream.account=account stream.subject=stream service.account=account service.subject=service"),
+            Block.of("/cluster|/gateway|/websocket", """
+                    authorization.user=user authorization.username=user authorization.password=password
+                    authorization.timeout=auth-timeout"""),
+            Block.of("/websocket", "authorization.token=token"),
+            Block.of(
+                    LEAF_NODES,
+                    "authorization.users=users authorization.timeout=auth-timeout authorization.account=account"),
+            Block.of(REMOTE, "url=urls creds=credentials"),
+            Block.of("/gateway/gateways/\\d+", "url=urls"),
+            Block.of(USER + "|/authorization", "username=user pass=password"),
+            Block.of(PERMISSIONS, "pub=publish sub=subscribe"));
+
+    private static final Pattern WITHOUT_EFFECT = Pattern.compile(String.join(
+            "|",
+            "/(re)?connecterrorreports",
+            "(/cluster|" + LEAF_NODES + "|" + REMOTE + ")/compression(/.*)?",
+            "(/gateway|" + LEAF_NODES + ")/writetimeout",
+            "/gateway/connectretries",
+            REMOTE + "/(wscompress|wscompression|wsnomasking|(jetstream|js)clustermigrate(/.*)?)",
+            "/jetstream/(maxoutstandingcatchup|metacompact|metacompactsize|metacompactsync|maxconcurrentio)",
+            ACCOUNT + "/jetstream/clustertraffic"));
+
+    private ConfNames() {}
+
+    /** The name of the property. */
+    static WrittenName resolve(WrittenName written) {
+        WrittenName name = written;
+        for (Block block : RENAMED) {
+            name = block.rename(name);
+        }
+        return name;
+    }
+
+    /** Whether the key is for a part of nats-server that works differently here. */
+    static boolean isWithoutEffect(WrittenName name) {
+        return WITHOUT_EFFECT.matcher(name.path()).matches();
+    }
+
+    /** @param names the names of properties by the paths of keys */
+    private record Block(Pattern path, Map<String, String> names) {
+
+        static Block of(String path, String pairs) {
+            Map<String, String> names = Arrays.stream(pairs.split("\\s+"))
+                    .map(pair -> pair.split("=", 2))
+                    .collect(Collectors.toMap(pair -> WrittenName.pathOf(pair[0]), pair -> pair[1]));
+            return new Block(Pattern.compile("(?:" + path + ")(?=/)"), names);
+        }
+
+        WrittenName rename(WrittenName name) {
+            String written = name.path() + "/";
+            Matcher block = path.matcher(written);
+            if (block.lookingAt()) {
+                for (Map.Entry<String, String> key : names.entrySet()) {
+                    if (written.startsWith(key.getKey() + "/", block.end())) {
+                        return name.replace(
+                                block.end(), block.end() + key.getKey().length(), key.getValue());
+                    }
+                }
+            }
+            return name;
+        }
+    }
+}

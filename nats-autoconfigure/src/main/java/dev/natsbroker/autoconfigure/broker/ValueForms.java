@@ -1,0 +1,183 @@
+package dev.natsbroker.autoconfigure.broker;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.RecordComponent;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
+import org.springframework.boot.context.properties.bind.Name;
+import org.springframework.boot.context.properties.bind.PlaceholdersResolver;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.convert.ConversionException;
+import org.springframework.core.convert.ConversionService;
+import org.springframework.core.convert.support.DefaultConversionService;
+import org.springframework.core.convert.support.GenericConversionService;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * The forms that a value may have: converts those of {@code nats.conf}, and names all of them when a value has none. Belongs to the thread of
+ * one binding.
+ */
+final class ValueForms extends AbstractBindHandler {
+    private static final Logger LOGGER = LoggerFactory.getLogger(NatsBrokerOptionsMapper.class);
+    private static final Pattern WITHOUT_UNIT = Pattern.compile("\\+?0*[1-9]\\d*");
+    private static final Pattern DURATION_AS_TEXT = Pattern.compile(".*\\.(sync-interval|handshake-first)");
+
+    private final PlaceholdersResolver placeholders;
+
+    ValueForms(BindHandler parent, PlaceholdersResolver placeholders) {
+        super(parent);
+        this.placeholders = placeholders;
+    }
+
+    /** What these do not convert is left to the converters of Spring Boot. */
+    static ConversionService converters() {
+        GenericConversionService converters = new GenericConversionService();
+        converters.addConverter(
+                String.class, Duration.class, text -> text.isEmpty() ? null : Quantities.duration(text));
+        converters.addConverter(
+                String.class,
+                DataSize.class,
+                text -> text.isEmpty() ? null : DataSize.ofBytes(Quantities.number(text)));
+        converters.addConverter(String.class, Integer.class, text -> Math.toIntExact(Quantities.number(text)));
+        converters.addConverter(String.class, Long.class, Quantities::number);
+        // Spring Boot would drop the fraction.
+        converters.addConverter(Double.class, Duration.class, number -> Quantities.duration(number.toString()));
+        converters.addConverter(Boolean.class, NatsBrokerProperties.AllowResponses.class, ValueForms::allowResponses);
+        converters.addConverter(
+                String.class,
+                NatsBrokerProperties.AllowResponses.class,
+                text -> text.isEmpty() ? null : allowResponses(truth(text)));
+        return converters;
+    }
+
+    private static NatsBrokerProperties.@Nullable AllowResponses allowResponses(boolean allowed) {
+        return allowed ? Defaults.of(NatsBrokerProperties.AllowResponses.class) : null;
+    }
+
+    private static boolean truth(String text) {
+        return Boolean.TRUE.equals(DefaultConversionService.getSharedInstance().convert(text, Boolean.class));
+    }
+
+    @Override
+    public @Nullable Object onSuccess(
+            ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
+        ConfigurationProperty property = context.getConfigurationProperty();
+        if (property != null
+                && (result instanceof Duration
+                        || DURATION_AS_TEXT.matcher(name.toString()).matches())) {
+            String text = String.valueOf(placeholders.resolvePlaceholders(property.getValue()))
+                    .strip();
+            if (WITHOUT_UNIT.matcher(text).matches()) {
+                LOGGER.warn(
+                        "{} is {} without a unit, which is read as milliseconds, but means seconds in nats.conf; write {}ms or {}s",
+                        WrittenName.show(name, property),
+                        text,
+                        text,
+                        text);
+            }
+        }
+        if (property != null
+                && property.getValue() instanceof Double written
+                && result instanceof Number read
+                && written != read.doubleValue()) {
+            throw unreadable(name, property, String.valueOf(formsOf(target.getType())));
+        }
+        return super.onSuccess(name, target, context, result);
+    }
+
+    /** {@code allow-responses: false} is bound to nothing, which the check for unknown names would take for not bound. */
+    @Override
+    public void onFinish(
+            ConfigurationPropertyName name, Bindable<?> target, BindContext context, @Nullable Object result)
+            throws Exception {
+        if (result == null
+                && target.getType().toClass() == NatsBrokerProperties.AllowResponses.class
+                && find(name, context) != null) {
+            super.onSuccess(name, target, context, false);
+        }
+        super.onFinish(name, target, context, result);
+    }
+
+    private static @Nullable ConfigurationProperty find(ConfigurationPropertyName name, BindContext context) {
+        for (ConfigurationPropertySource source : context.getSources()) {
+            ConfigurationProperty property = source.getConfigurationProperty(name);
+            if (property != null) {
+                return property;
+            }
+        }
+        return null;
+    }
+
+    private static IllegalArgumentException unreadable(
+            ConfigurationPropertyName name, ConfigurationProperty property, String forms) {
+        return new IllegalArgumentException(WrittenName.show(name, property) + " cannot be read; write " + forms);
+    }
+
+    @Override
+    public @Nullable Object onFailure(
+            ConfigurationPropertyName name, Bindable<?> target, BindContext context, Exception error) throws Exception {
+        ConfigurationProperty property = find(name, context);
+        String forms = formsOf(target.getType());
+        if (error instanceof ConversionException && property != null && forms != null) {
+            // Without the cause, which Spring Boot would report in place of this. Its report has the value.
+            throw unreadable(name, property, forms);
+        }
+        return super.onFailure(name, target, context, error);
+    }
+
+    private static @Nullable String formsOf(ResolvableType target) {
+        Class<?> type = ClassUtils.resolvePrimitiveIfNecessary(target.toClass());
+        if (type == Duration.class) {
+            return "a time with its unit, such as 500ms, 10s, 1m30s, 1.5h, 2d or PT10S";
+        } else if (type == DataSize.class) {
+            return "bytes, or a size such as 512KB, 2mb or 10Gi (powers of 1024) or 10G (powers of 1000)";
+        } else if (type == Integer.class || type == Long.class) {
+            return "a whole number up to " + (type == Long.class ? Long.MAX_VALUE : Integer.MAX_VALUE)
+                    + ", such as 100 or 64k";
+        } else if (type == Boolean.class) {
+            return "true or false";
+        } else if (type.isEnum()) {
+            return "one of "
+                    + Arrays.stream(type.getEnumConstants())
+                            .map(constant -> ((Enum<?>) constant)
+                                    .name()
+                                    .toLowerCase(Locale.ROOT)
+                                    .replace('_', '-'))
+                            .collect(Collectors.joining(", "));
+        } else if (type.isRecord()) {
+            String shortForm = type == NatsBrokerProperties.AllowResponses.class ? "true, false, or " : "";
+            return shortForm + "a block with "
+                    + Arrays.stream(type.getRecordComponents())
+                            .map(ValueForms::nameOf)
+                            .collect(Collectors.joining(", "));
+        } else if (Collection.class.isAssignableFrom(type)) {
+            String ofEntry = formsOf(target.asCollection().getGeneric());
+            return ofEntry == null ? null : "a list, each entry " + ofEntry;
+        }
+        return Map.class.isAssignableFrom(type) ? "a block of names with their values" : null;
+    }
+
+    private static String nameOf(RecordComponent component) {
+        Field field = ReflectionUtils.findField(component.getDeclaringRecord(), component.getName());
+        Name renamed = field == null ? null : field.getAnnotation(Name.class);
+        return renamed == null ? DataObjectPropertyName.toDashedForm(component.getName()) : renamed.value();
+    }
+}
