@@ -49,8 +49,8 @@ final class BrokerBinding implements ConfigurationPropertiesBindHandlerAdvisor {
             }
 
             @Override
-            public @Nullable Object onCreate(
-                    ConfigurationPropertyName name, Bindable<?> target, BindContext context, @Nullable Object result) {
+            public Object onCreate(
+                    ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
                 if (!isOfBroker(name, target)) {
                     return super.onCreate(name, target, context, result);
                 }

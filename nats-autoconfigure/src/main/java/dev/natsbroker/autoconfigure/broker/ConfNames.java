@@ -27,7 +27,7 @@ final class ConfNames {
                     debug=log.debug trace=log.trace trace-verbose=log.trace-verbose trace-headers=log.trace-headers
                     logtime=log.time logtime-utc=log.time-utc log-file=log.file log-size-limit=log.size-limit
                     log-max-num=log.max-files syslog=log.syslog remote-syslog=log.remote-syslog
-                    max-traced-msg-len=log.max-traced-message-length monitor-port=http-port store-dir=jetstream.store-dir
+                    max-traced-msg-len=log.max-traced-message-length monitor-port=http-port
                     max-conn=max-connections max-subs=max-subscriptions operators=operator"""),
             Block.of("/jetstream", "max-mem=max-memory-store max-mem-store=max-memory-store max-file=max-file-store"),
             Block.of(ACCOUNT + "/jetstream", "max-mem=max-memory max-store=max-file max-disk=max-file"),
@@ -46,6 +46,7 @@ final class ConfNames {
             Block.of(REMOTE, "url=urls creds=credentials"),
             Block.of("/gateway/gateways/\\d+", "url=urls"),
             Block.of(USER + "|/authorization", "username=user pass=password"),
+            Block.of("/authorization", "auth-callout.users=auth-callout.auth-users permissions=default-permissions"),
             Block.of(PERMISSIONS, "pub=publish sub=subscribe"));
 
     private static final Pattern WITHOUT_EFFECT = Pattern.compile(String.join(

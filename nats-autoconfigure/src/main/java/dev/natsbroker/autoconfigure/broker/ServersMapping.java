@@ -14,6 +14,7 @@ import dev.natsbroker.broker.config.TlsOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +63,8 @@ final class ServersMapping {
                 .writeDeadline(durationOrNull(properties.writeDeadline()))
                 .remotes(properties.gateways().stream()
                         .map(remote -> new GatewayOptions.Remote(
-                                remote.name(), urls("gateway.gateways." + remote.name() + ".urls", remote.urls())))
+                                Objects.requireNonNullElse(remote.name(), ""),
+                                urls("gateway.gateways." + remote.name() + ".urls", remote.urls())))
                         .toList());
     }
 

@@ -6,9 +6,13 @@ import dev.natsbroker.broker.config.LatencyOptions;
 import dev.natsbroker.broker.config.SharedKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Maps what accounts share. */
 final class SharingMapping {
+    private static final Logger LOGGER = LoggerFactory.getLogger(NatsBrokerOptionsMapper.class);
+
     private SharingMapping() {}
 
     static List<ExportOptions> exports(String path, List<SharingProperties.Export> exports) {
@@ -36,10 +40,21 @@ final class SharingMapping {
                         imported.account(),
                         subject(imported.stream(), imported.service()),
                         imported.to(),
-                        imported.prefix(),
+                        prefix(path, imported),
                         imported.share(),
                         imported.allowTrace()))
                 .toList();
+    }
+
+    private static @Nullable String prefix(String path, SharingProperties.Import imported) {
+        if (imported.service() != null && imported.prefix() != null) {
+            LOGGER.warn(
+                    "{}.{}: the service {} gets its prefix here, but would not in nats.conf; write the whole subject in to",
+                    NatsBrokerProperties.PREFIX,
+                    path,
+                    imported.service());
+        }
+        return imported.prefix();
     }
 
     private static SharedKind kind(String path, @Nullable String stream, @Nullable String service) {

@@ -67,8 +67,7 @@ final class ShortForms {
         } else if (path.equals("/ocsp")) {
             return child("mode", staplingMode());
         } else if (is(EMPTY_ACCOUNT) && text().isEmpty()) {
-            // Spring Boot skips an empty block. Of all properties of an account, this one overrides nothing that
-            // matters.
+            // Spring Boot skips an empty block. The nkey has no effect, so it overrides nothing.
             return child("nkey", "");
         } else if (is(PERCENT)) {
             return percent();

@@ -52,6 +52,7 @@ final class TranslatedSource implements IterableConfigurationPropertySource {
         if (ConfNames.isWithoutEffect(name)) {
             LOGGER.warn("{} has no effect in this server; remove it", WrittenName.show(written, property));
             removed.add(written);
+            keepJetStreamOn(name, property);
             return;
         }
         Map<ConfigurationPropertyName, Object> values = new ShortForms(name, property, placeholders).expand();
@@ -59,6 +60,14 @@ final class TranslatedSource implements IterableConfigurationPropertySource {
             removed.add(written);
             values.forEach(
                     (target, value) -> add(new ConfigurationProperty(target, value, property.getOrigin()), property));
+        }
+    }
+
+    /** A {@code jetstream} block that has nothing else in it still switches JetStream on. */
+    private void keepJetStreamOn(WrittenName gone, ConfigurationProperty written) {
+        WrittenName block = new WrittenName(gone.name().getParent());
+        if (block.path().endsWith("/jetstream") && stream().noneMatch(block.name()::isAncestorOf)) {
+            add(new ConfigurationProperty(block.name().append("enabled"), true, written.getOrigin()), written);
         }
     }
 

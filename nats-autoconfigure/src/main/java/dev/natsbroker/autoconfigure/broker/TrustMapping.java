@@ -164,6 +164,13 @@ final class TrustMapping {
                     "authorization.auth-callout is set, but the authorization block of the file or a bean has replaced it"
                             + advice);
         }
+        if (properties.authorization().proxyRequired()
+                && authorization.user() == null
+                && authorization.token() == null
+                && authorization.callout() == null) {
+            throw problem("authorization.proxy-required is for the single user, the token or an auth callout, and there"
+                    + " is none; set proxy-required of each user");
+        }
         if (authorization.operator().isEnabled()) {
             return;
         }

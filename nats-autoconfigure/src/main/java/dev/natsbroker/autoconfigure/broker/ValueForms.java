@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,8 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.core.ResolvableType;
 import org.springframework.core.convert.ConversionException;
 import org.springframework.core.convert.ConversionService;
+import org.springframework.core.convert.TypeDescriptor;
+import org.springframework.core.convert.converter.GenericConverter;
 import org.springframework.core.convert.support.DefaultConversionService;
 import org.springframework.core.convert.support.GenericConversionService;
 import org.springframework.util.ClassUtils;
@@ -50,30 +53,30 @@ final class ValueForms extends AbstractBindHandler {
     /** What these do not convert is left to the converters of Spring Boot. */
     static ConversionService converters() {
         GenericConversionService converters = new GenericConversionService();
-        converters.addConverter(
-                String.class, Duration.class, text -> text.isEmpty() ? null : Quantities.duration(text));
-        converters.addConverter(
-                String.class,
-                DataSize.class,
-                text -> text.isEmpty() ? null : DataSize.ofBytes(Quantities.number(text)));
+        converters.addConverter(String.class, Duration.class, Quantities::duration);
+        converters.addConverter(String.class, DataSize.class, text -> DataSize.ofBytes(Quantities.number(text)));
         converters.addConverter(String.class, Integer.class, text -> Math.toIntExact(Quantities.number(text)));
         converters.addConverter(String.class, Long.class, Quantities::number);
         // Spring Boot would drop the fraction.
         converters.addConverter(Double.class, Duration.class, number -> Quantities.duration(number.toString()));
-        converters.addConverter(Boolean.class, NatsBrokerProperties.AllowResponses.class, ValueForms::allowResponses);
-        converters.addConverter(
-                String.class,
-                NatsBrokerProperties.AllowResponses.class,
-                text -> text.isEmpty() ? null : allowResponses(truth(text)));
+        converters.addConverter(new ResponsesSwitch());
         return converters;
     }
 
-    private static NatsBrokerProperties.@Nullable AllowResponses allowResponses(boolean allowed) {
-        return allowed ? Defaults.of(NatsBrokerProperties.AllowResponses.class) : null;
-    }
+    /** {@code allow-responses} as true or false. */
+    private static final class ResponsesSwitch implements GenericConverter {
+        @Override
+        public Set<ConvertiblePair> getConvertibleTypes() {
+            return Set.of(
+                    new ConvertiblePair(Boolean.class, NatsBrokerProperties.AllowResponses.class),
+                    new ConvertiblePair(String.class, NatsBrokerProperties.AllowResponses.class));
+        }
 
-    private static boolean truth(String text) {
-        return Boolean.TRUE.equals(DefaultConversionService.getSharedInstance().convert(text, Boolean.class));
+        @Override
+        public @Nullable Object convert(@Nullable Object value, TypeDescriptor from, TypeDescriptor to) {
+            Boolean allowed = DefaultConversionService.getSharedInstance().convert(value, Boolean.class);
+            return Boolean.TRUE.equals(allowed) ? Defaults.of(NatsBrokerProperties.AllowResponses.class) : null;
+        }
     }
 
     @Override

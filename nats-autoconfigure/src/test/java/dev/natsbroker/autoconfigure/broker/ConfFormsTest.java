@@ -52,7 +52,7 @@ class ConfFormsTest {
                 "jetstream: true",
                 "jetstream: enabled",
                 "jetstream: {}",
-                "jetstream: false\nstore_dir: data",
+                "jetstream: false",
                 "jetstream: { max_mem: 1G, max_file: 10Gi, sync_interval: \"1m30s\", extension_hint: will_extend }",
                 "accounts: { A: {}, B: { jetstream: enabled }, C: { limits: { max_leafnodes: 3 } } }",
                 "accounts: { A: { jetstream: { max_mem: -1, max_store: 1gb }, msg_trace: traces } }",
@@ -100,6 +100,7 @@ class ConfFormsTest {
             authorization.auth-callout: {issuer: A, auth-users: a}    | authorization.auth-callout  | account nkey
             server-metadata: {example.com/zone: a}                    | server-metadata             | brackets
             operator: ''                                              | operator                    | everybody
+            authorization: {proxy-required: true, users: [{user: a}]} | proxy-required              | each user
             operator: no-such.jwt                                     | operator                    | no-such.jwt
             trusted-keys: [O1]                                        | trusted-keys                | operator nkey
             resolver: MEMORY                                          | resolver                    | operator mode
