@@ -42,6 +42,7 @@ class EveryKeyTest {
             "|",
             ".*mappings.*",
             "store_dir.*",
+            "authorization .*users: .*; auth_users: .*",
             "leafnodes \\{authorization \\{(user: a|nkey).*",
             "leafnodes .*authorization: \\{user.*",
             "cluster \\{authorization .*permissions.*",
