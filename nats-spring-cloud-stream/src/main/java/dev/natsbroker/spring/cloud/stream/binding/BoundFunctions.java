@@ -39,7 +39,7 @@ public record BoundFunctions(ApplicationContext context) {
         return channels;
     }
 
-    /** Whether an output binding belongs to a function of a {@code Flux}, which cannot be given a result back. */
+    /** Whether an output binding belongs to a function that returns a {@code Flux}, whose results are emitted only once. */
     public boolean isReactive(@Nullable String output) {
         return functions()
                 .filter(function -> output != null && function.getOutputs().contains(output))
