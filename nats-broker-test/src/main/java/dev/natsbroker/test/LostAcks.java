@@ -1,7 +1,7 @@
 package dev.natsbroker.test;
 
 import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.message.MessageOrigin;
+import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.OutboundMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -60,7 +60,7 @@ final class LostAcks {
     }
 
     private boolean isOfAccount(Message message) {
-        MessageOrigin origin = message.origin();
+        MessageSender origin = message.origin();
         return origin != null && origin.describe().account().equals(account);
     }
 

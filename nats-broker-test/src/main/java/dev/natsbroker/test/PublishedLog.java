@@ -3,7 +3,7 @@ package dev.natsbroker.test;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.message.MessageOrigin;
+import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.Subjects;
@@ -61,7 +61,7 @@ final class PublishedLog implements MessageSink, AutoCloseable {
 
     @Override
     public boolean deliver(Message message, Subscription own, DeliveryBatch batch) {
-        MessageOrigin origin = message.origin();
+        MessageSender origin = message.origin();
         if (origin != null && !isForJetStream(message)) {
             add(copyOf(message, origin));
         }
@@ -73,7 +73,7 @@ final class PublishedLog implements MessageSink, AutoCloseable {
                 && Subjects.equal(JETSTREAM, 0, message.shownBuffer(), message.shownOffset(), JETSTREAM.length);
     }
 
-    private static PublishedMessage copyOf(Message message, MessageOrigin origin) {
+    private static PublishedMessage copyOf(Message message, MessageSender origin) {
         byte[] buffer = message.buffer();
         int payload = message.bodyOffset() + message.headersLength();
         return new PublishedMessage(

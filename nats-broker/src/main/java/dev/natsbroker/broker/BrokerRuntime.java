@@ -6,7 +6,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.OptionsDifference;
 import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.disk.Disk;
-import dev.natsbroker.broker.jwt.AccountFinder;
+import dev.natsbroker.broker.jwt.AccountResolver;
 import dev.natsbroker.broker.jwt.OperatorMode;
 import dev.natsbroker.broker.jwt.TokenAuthenticator;
 import dev.natsbroker.broker.lane.LaneFailures;
@@ -110,7 +110,7 @@ final class BrokerRuntime implements BrokerView {
         this.control = ControlLane.start(
                 machine, network.contexts().get(0).publishingThreads(), clock, random, new LaneFailures(log, memory));
         this.renewal = new AccountRenewal(machine, control, clock, log, this::renewAccounts);
-        AccountFinder finder = logins.finder();
+        AccountResolver finder = logins.finder();
         if (finder != null) {
             finder.connect(renewal.worker(), this::renewAccounts, () -> Objects.requireNonNull(inForce.operator()));
         }
@@ -465,7 +465,7 @@ final class BrokerRuntime implements BrokerView {
     }
 
     @Nullable
-    AccountFinder accountFinder() {
+    AccountResolver accountFinder() {
         return logins.finder();
     }
 

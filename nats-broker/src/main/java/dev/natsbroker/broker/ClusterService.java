@@ -1,7 +1,7 @@
 package dev.natsbroker.broker;
 
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerHost;
-import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerStatistics;
 import dev.natsbroker.broker.cluster.PeerTraffic;
 import dev.natsbroker.broker.cluster.gateway.GatewayEvents;
@@ -23,10 +23,10 @@ import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.monitoring.JetStreamView;
+import dev.natsbroker.broker.monitoring.ReportedCluster;
 import dev.natsbroker.broker.monitoring.ServersView;
-import dev.natsbroker.broker.monitoring.ShownCluster;
 import dev.natsbroker.broker.protocol.ServerInfo;
-import dev.natsbroker.broker.routing.RouteCache;
+import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.transport.Network;
 import java.net.InetSocketAddress;
@@ -143,9 +143,9 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
     }
 
     /** What the server says of itself to all other servers. */
-    private static PeerInfo self(BrokerRuntime broker) {
+    private static PeerHandshake self(BrokerRuntime broker) {
         BrokerOptions options = broker.options();
-        return PeerInfo.empty()
+        return PeerHandshake.empty()
                 .with("server_id", broker.serverId())
                 .with("server_name", broker.serverName())
                 .with("version", broker.compatibleVersion())
@@ -279,7 +279,7 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
      * one has left: clients keep the list that they have if INFO has none.
      */
     ServerInfo addTo(ServerInfo info, boolean isWebSocket) {
-        String cluster = ShownCluster.of(broker);
+        String cluster = ReportedCluster.of(broker);
         if (cluster == null) {
             return info;
         }
@@ -343,16 +343,16 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
     }
 
     @Override
-    public List<PeerInfo> otherClusters() {
-        List<PeerInfo> news = new ArrayList<>();
+    public List<PeerHandshake> otherClusters() {
+        List<PeerHandshake> news = new ArrayList<>();
         if (gateways != null) {
             gateways.gateways().known().forEach((name, urls) -> news.add(newsOf(name, urls)));
         }
         return news;
     }
 
-    private PeerInfo newsOf(String cluster, List<String> urls) {
-        return PeerInfo.empty()
+    private PeerHandshake newsOf(String cluster, List<String> urls) {
+        return PeerHandshake.empty()
                 .with("server_id", "GW" + broker.serverId())
                 .with("server_name", broker.serverName())
                 .with("gateway", cluster)
@@ -361,7 +361,7 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
     }
 
     @Override
-    public @Nullable LinkSink missingWayOf(Message reply, RouteCache receivers) {
+    public @Nullable LinkSink missingWayOf(Message reply, MatchCache receivers) {
         return routes == null ? null : routes.routes().missingWayOf(reply, receivers);
     }
 

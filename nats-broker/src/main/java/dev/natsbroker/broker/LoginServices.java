@@ -8,12 +8,12 @@ import dev.natsbroker.broker.config.ResolverLimits;
 import dev.natsbroker.broker.config.ResolverOptions;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.disk.Disk;
-import dev.natsbroker.broker.jwt.AccountFinder;
 import dev.natsbroker.broker.jwt.AccountRegistry;
+import dev.natsbroker.broker.jwt.AccountResolver;
 import dev.natsbroker.broker.jwt.CalloutQueue;
 import dev.natsbroker.broker.jwt.CalloutServer;
-import dev.natsbroker.broker.jwt.FoundAccounts;
-import dev.natsbroker.broker.jwt.KeptAccounts;
+import dev.natsbroker.broker.jwt.ResolvedAccounts;
+import dev.natsbroker.broker.jwt.StoredAccounts;
 import dev.natsbroker.broker.jwt.VerifiedTokens;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
@@ -41,7 +41,7 @@ record LoginServices(
         ServerRequests requests,
         @Nullable CalloutServer callouts,
         VerifiedTokens tokens,
-        @Nullable AccountFinder finder) {
+        @Nullable AccountResolver finder) {
     /**
      * @param slow runs checks of passwords and signatures
      * @param cluster the name of the server's cluster; null if it stands alone
@@ -79,24 +79,24 @@ record LoginServices(
                 finder(given, requests, clock, log));
     }
 
-    private static @Nullable AccountFinder finder(
+    private static @Nullable AccountResolver finder(
             BrokerOptions given, ServerRequests requests, BrokerClock clock, ServerLog log) {
         OperatorOptions operator = given.authorization().operator();
         URI url = operator.accountUrl();
         if (url != null) {
-            return AccountFinder.atUrl(url, resolverClient(operator, clock), patience(given), log);
+            return AccountResolver.atUrl(url, resolverClient(operator, clock), patience(given), log);
         }
         ResolverLimits limits = operator.resolverLimits();
         Duration timeout = limits.timeout().isZero() ? patience(given) : limits.timeout();
         if (operator.asksServers()) {
-            return AccountFinder.asCache(requests, timeout, limits, clock, log);
+            return AccountResolver.asCache(requests, timeout, limits, clock, log);
         }
         if (!operator.isEnabled()) {
             return null;
         }
         return operator.resolver() == null
-                ? AccountFinder.inMemory(log)
-                : AccountFinder.amongServers(requests, timeout, log);
+                ? AccountResolver.inMemory(log)
+                : AccountResolver.amongServers(requests, timeout, log);
     }
 
     /** @throws IllegalArgumentException if the files of {@code resolver_tls} cannot be used */
@@ -115,9 +115,9 @@ record LoginServices(
         OperatorOptions operator = inForce.get();
         ResolverOptions resolver = operator.resolver();
         if (resolver == null || operator.accountUrl() != null || operator.asksServers()) {
-            return finder == null ? null : new FoundAccounts(finder, operator.asksServers());
+            return finder == null ? null : new ResolvedAccounts(finder, operator.asksServers());
         }
-        KeptAccounts kept = new KeptAccounts(
+        StoredAccounts kept = new StoredAccounts(
                 disk,
                 resolver,
                 operator.resolverLimits().accounts(),

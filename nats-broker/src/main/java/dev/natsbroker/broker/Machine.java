@@ -2,7 +2,7 @@ package dev.natsbroker.broker;
 
 import dev.natsbroker.broker.config.EngineOptions;
 import dev.natsbroker.broker.lane.Lane;
-import dev.natsbroker.broker.monitoring.ProcessFigures;
+import dev.natsbroker.broker.monitoring.ProcessStats;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.transport.EventLoops;
 import dev.natsbroker.broker.transport.Network;
@@ -67,8 +67,8 @@ class Machine {
     }
 
     /** The memory and processor time that the server reports to others. */
-    ProcessFigures process() {
-        return ProcessFigures.ofThisProcess();
+    ProcessStats process() {
+        return ProcessStats.ofThisProcess();
     }
 
     private static ThreadFactory daemons(String name) {

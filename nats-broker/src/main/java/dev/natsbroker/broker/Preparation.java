@@ -7,7 +7,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.CalloutOptions;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.disk.Disk;
-import dev.natsbroker.broker.jwt.AccountFinder;
+import dev.natsbroker.broker.jwt.AccountResolver;
 import dev.natsbroker.broker.jwt.CalloutAuthenticator;
 import dev.natsbroker.broker.jwt.CalloutServer;
 import dev.natsbroker.broker.jwt.OperatorMode;
@@ -55,7 +55,7 @@ record Preparation(
             Disk disk,
             @Nullable LoginServices logins) {
         CalloutServer callouts = logins == null ? null : logins.callouts();
-        AccountFinder finder = logins == null ? null : logins.finder();
+        AccountResolver finder = logins == null ? null : logins.finder();
         VerifiedTokens tokens = logins == null ? new VerifiedTokens() : logins.tokens();
         OperatorMode operator = given.authorization().operator().isEnabled()
                 ? OperatorMode.of(given, clock.now().getEpochSecond(), log, disk, tokens, finder)

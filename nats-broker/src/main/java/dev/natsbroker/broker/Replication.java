@@ -7,9 +7,9 @@ import dev.natsbroker.broker.events.Advisory;
 import dev.natsbroker.broker.events.AdvisoryPublisher;
 import dev.natsbroker.broker.jetstream.cluster.ClusterParts;
 import dev.natsbroker.broker.jetstream.model.Nuid;
-import dev.natsbroker.broker.jetstream.peer.Pace;
-import dev.natsbroker.broker.jetstream.peer.Surroundings;
-import dev.natsbroker.broker.jwt.AccountFinder;
+import dev.natsbroker.broker.jetstream.peer.ClusterClock;
+import dev.natsbroker.broker.jetstream.peer.Topology;
+import dev.natsbroker.broker.jwt.AccountResolver;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.replication.OperatorLog;
 import dev.natsbroker.broker.replication.network.SystemNetwork;
@@ -72,7 +72,7 @@ final class Replication implements AutoCloseable {
         return new ClusterParts(
                 network,
                 consensus,
-                Pace.REAL,
+                ClusterClock.REAL,
                 ClusterParts.CHECKPOINT_BYTES,
                 this::surroundings,
                 () -> broker.options().identity().tags(),
@@ -80,7 +80,7 @@ final class Replication implements AutoCloseable {
                 this::publish);
     }
 
-    private Surroundings surroundings() {
+    private Topology surroundings() {
         BrokerOptions options = broker.options();
         ClusterService others = broker.servers();
         boolean hasGateways = options.gateway().enabled();
@@ -88,30 +88,30 @@ final class Replication implements AutoCloseable {
         // second cluster.
         int least = hasGateways ? 1 : 2;
         if (others == null) {
-            return new Surroundings("", least, 0, Set.of(), Surroundings.Gateways.NONE, options.extendsJetStream());
+            return new Topology("", least, 0, Set.of(), Topology.Gateways.NONE, options.extendsJetStream());
         }
         // A leaf node that stands alone is known by its own name, as on its connection to the hub.
         String name = Objects.requireNonNullElse(
                 hasGateways ? options.gateway().name() : others.clusterName(), broker.serverName());
-        return new Surroundings(
+        return new Topology(
                 name,
                 Math.max(least, others.configuredServers()),
                 1 + others.routedServers(false).size(),
                 others.routedServers(true),
-                hasGateways ? gateways(name, others) : Surroundings.Gateways.NONE,
+                hasGateways ? gateways(name, others) : Topology.Gateways.NONE,
                 others.awaitsHub());
     }
 
-    private Surroundings.Gateways gateways(String own, ClusterService others) {
+    private Topology.Gateways gateways(String own, ClusterService others) {
         Set<String> connected = others.gateways(false).outbound().keySet();
         boolean areAll = broker.options().gateway().remotes().stream()
                 .allMatch(remote -> remote.name().equals(own) || connected.contains(remote.name()));
         boolean isAlone = connected.isEmpty() && others.routedServers(false).isEmpty();
-        return areAll && !isAlone ? Surroundings.Gateways.ALL_CONNECTED : Surroundings.Gateways.SOME_MISSING;
+        return areAll && !isAlone ? Topology.Gateways.ALL_CONNECTED : Topology.Gateways.SOME_MISSING;
     }
 
     private void lookUp(String account) {
-        AccountFinder finder = broker.accountFinder();
+        AccountResolver finder = broker.accountFinder();
         if (finder != null) {
             finder.find(account);
         }

@@ -2,8 +2,8 @@ package dev.natsbroker.broker;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Accounts;
+import dev.natsbroker.broker.jwt.ScatterGather;
 import dev.natsbroker.broker.jwt.ServiceRequests;
-import dev.natsbroker.broker.jwt.Surveys;
 import dev.natsbroker.broker.lane.LaneFailures;
 import dev.natsbroker.broker.lane.LaneIntake;
 import dev.natsbroker.broker.lane.LaneReceiver;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * The way to services that clients offer to the server: requests leave on the control lane, and answers come back there. Until the broker has
  * started, and in accounts that do not exist, nobody answers.
  */
-final class ServerRequests implements ServiceRequests, Surveys {
+final class ServerRequests implements ServiceRequests, ScatterGather {
     private static final byte[] NO_ANSWER = {};
     private static final String INBOXES = "$SYS._INBOX.";
     private static final byte[] SID = {'l'};

@@ -4,7 +4,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.EngineOptions;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.lane.Lane;
-import dev.natsbroker.broker.monitoring.ProcessFigures;
+import dev.natsbroker.broker.monitoring.ProcessStats;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.transport.Network;
@@ -51,8 +51,8 @@ public final class SimulatedMachine extends Machine {
 
     /** Servers send these figures to each other, and a seed has to repeat every byte. */
     @Override
-    ProcessFigures process() {
-        return new ProcessFigures(() -> 0, () -> 0, () -> 1, () -> 0);
+    ProcessStats process() {
+        return new ProcessStats(() -> 0, () -> 0, () -> 1, () -> 0);
     }
 
     @Override

@@ -102,7 +102,7 @@ final class SystemDisk implements Disk {
 
     /** A name needs space, too. */
     private static IOException tellingRoom(String what, Path path, IOException e) {
-        return NoRoom.isCauseOf(e, path) ? new DiskFullException("No space to " + what + " " + path, e) : e;
+        return DiskFullCheck.isCauseOf(e, path) ? new DiskFullException("No space to " + what + " " + path, e) : e;
     }
 
     @Override
@@ -200,7 +200,7 @@ final class SystemDisk implements Disk {
             if (NO_DIRECTORY_SYNC.contains(String.valueOf(e.getMessage()))) {
                 return; // some shared folders and network file systems have no such call, so nothing has failed
             }
-            throw LostWritesException.of(directory, e, NoRoom.isCauseOfLoss(e, directory));
+            throw LostWritesException.of(directory, e, DiskFullCheck.isCauseOfLoss(e, directory));
         }
     }
 

@@ -36,7 +36,7 @@ final class SystemDiskFile implements DiskFile {
                 at += channel.write(source, at);
             }
         } catch (IOException e) {
-            throw NoRoom.isCauseOf(e, path)
+            throw DiskFullCheck.isCauseOf(e, path)
                     ? new DiskFullException("No space to write " + source.remaining() + " bytes to " + path, e)
                     : e;
         }
@@ -57,7 +57,7 @@ final class SystemDiskFile implements DiskFile {
         try {
             channel.force(false);
         } catch (IOException e) {
-            throw LostWritesException.of(path, e, NoRoom.isCauseOfLoss(e, path));
+            throw LostWritesException.of(path, e, DiskFullCheck.isCauseOfLoss(e, path));
         }
     }
 

@@ -9,4 +9,4 @@ import java.util.List;
  * @param blocks the blocks in their order, each backed by an accessible array that nobody changes; there may be none
  * @param end where the piece ends and the next one begins
  */
-public record CommittedBlocks(List<ByteBuffer> blocks, LogMark end) {}
+public record CommittedBlocks(List<ByteBuffer> blocks, LogPosition end) {}

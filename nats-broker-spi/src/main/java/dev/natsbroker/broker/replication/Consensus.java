@@ -24,7 +24,7 @@ public interface Consensus extends AutoCloseable {
             Map<String, String> founders,
             boolean isFounding,
             String firstLeader,
-            LogMark checkpoint) {}
+            LogPosition checkpoint) {}
 
     /**
      * Opens a replica, which is not {@linkplain ReplicatedLog#eligible eligible} at first. Waits for the device. The listener may be called

@@ -44,9 +44,9 @@ public record GroupStatus(
      * @param bytes the size of the entries
      * @param votedFor the server that has its vote in the present term; empty for none
      */
-    public record Stored(long first, LogMark last, long bytes, String votedFor) {
+    public record Stored(long first, LogPosition last, long bytes, String votedFor) {
         /** Of a log that is not open. */
-        public static final Stored NOTHING = new Stored(0, LogMark.START, 0, "");
+        public static final Stored NOTHING = new Stored(0, LogPosition.START, 0, "");
 
         /** Whether it has never had a block. The first entry only names the founders, each of which writes it by itself. */
         public boolean isUnused() {

@@ -20,7 +20,7 @@ public interface ReplicatedLog extends AutoCloseable {
         void leading(long term, long index);
 
         /** The oldest unconfirmed block that this server has proposed in its present term is committed, and ends at {@code mark}. */
-        void confirmed(LogMark mark);
+        void confirmed(LogPosition mark);
 
         /** This server leads no more. Its unconfirmed blocks may be committed or not. */
         void deposed();
@@ -41,15 +41,15 @@ public interface ReplicatedLog extends AutoCloseable {
      * Reads the committed blocks after the index of a mark: about {@code bytesMax}, and at least one if there is one. Without further blocks
      * the piece ends where the log is committed; only a block that is still incomplete holds that back.
      *
-     * @return fails with a {@link ForgottenException} if this replica does not have them any more
+     * @return fails with a {@link CompactedException} if this replica does not have them any more
      */
-    CompletableFuture<CommittedBlocks> read(LogMark after, int bytesMax);
+    CompletableFuture<CommittedBlocks> read(LogPosition after, int bytesMax);
 
     /** A reader on that server waits: while this server leads, it tells it of the present commit without the usual delay. */
     void tellCommitted(String server);
 
     /** The owner's files durably hold everything up to {@code mark}, so that the log may forget it. The mark may come from another replica. */
-    void checkpointed(LogMark mark);
+    void checkpointed(LogPosition mark);
 
     /** Whether this replica may lead; a leader that may not steps down. It votes in both cases. */
     void eligible(boolean isEligible);

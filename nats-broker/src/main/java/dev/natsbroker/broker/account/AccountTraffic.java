@@ -2,7 +2,7 @@ package dev.natsbroker.broker.account;
 
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
-import dev.natsbroker.broker.message.PublisherPlaces;
+import dev.natsbroker.broker.message.PerThreadSlots;
 
 /**
  * The messages of an account that no open client connection counts: those to and from other servers, and those of clients that have left.
@@ -15,7 +15,7 @@ public final class AccountTraffic {
     private static final int SLOW_CONSUMERS = PER_KIND * ConnectionKind.values().length;
 
     /** For each kind and direction the messages, then their bytes. */
-    private final PublisherPlaces<long[]> counts = new PublisherPlaces<>(() -> new long[SLOW_CONSUMERS + 1]);
+    private final PerThreadSlots<long[]> counts = new PerThreadSlots<>(() -> new long[SLOW_CONSUMERS + 1]);
 
     /** Messages, and the bytes of their headers and payload. */
     public record Count(long messages, long bytes) {

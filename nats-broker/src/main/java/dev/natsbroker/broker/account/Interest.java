@@ -48,7 +48,7 @@ public final class Interest {
     /** Those who follow single subjects. */
     private final InterestWatches watches = new InterestWatches();
     /** Those who follow all subjects. */
-    private final List<InterestFeed> feeds = new ArrayList<>();
+    private final List<InterestCounts> feeds = new ArrayList<>();
 
     /**
      * Calls {@code listener} for the subscriptions that there are, and from then on for every change.
@@ -75,13 +75,13 @@ public final class Interest {
         }
     }
 
-    private InterestFeed feedOf(Predicate<Subscription> counted, boolean byOrigin) {
-        for (InterestFeed feed : feeds) {
+    private InterestCounts feedOf(Predicate<Subscription> counted, boolean byOrigin) {
+        for (InterestCounts feed : feeds) {
             if (feed.counts(counted)) {
                 return feed;
             }
         }
-        InterestFeed added = new InterestFeed(counted, byOrigin);
+        InterestCounts added = new InterestCounts(counted, byOrigin);
         index.forEach(entry -> added.changed(entry.value(), entry.value().weight()));
         feeds.add(added);
         return added;
@@ -123,7 +123,7 @@ public final class Interest {
     /** Under the lock, so that everybody sees the changes in their order. */
     private void notifyFollowers(Subscription subscription, int members) {
         watches.changed(subscription.subject());
-        for (InterestFeed feed : feeds) {
+        for (InterestCounts feed : feeds) {
             feed.changed(subscription, members);
         }
     }

@@ -13,6 +13,6 @@ public interface Authenticator {
     /** Decides at once, or later if that takes long: a slow password hash, a signature, an auth callout. */
     CompletionStage<AuthResult> authenticate(Credentials credentials);
 
-    /** Decides about a peer that an earlier authenticator has admitted as {@code known}, without checking its {@link Proof} again. */
+    /** Decides about a peer that an earlier authenticator has admitted as {@code known}, without checking its {@link LoginProof} again. */
     CompletionStage<AuthResult> reauthenticate(Credentials credentials, UserIdentity known);
 }

@@ -49,12 +49,12 @@ public final class ConfiguredAuthenticator implements Authenticator {
     }
 
     /** Finds the rule that decides about these credentials. The order is that of nats-server. */
-    public Claim claim(Credentials credentials) {
+    public ClaimedUser claim(Credentials credentials) {
         String openAccount = policy.openAccount();
         if (openAccount != null) {
-            return Claim.withoutProof(
+            return ClaimedUser.withoutProof(
                     credentials,
-                    UserIdentity.of(credentials.displayName(), openAccount, null, UserLimits.NONE, Proof.NONE));
+                    UserIdentity.of(credentials.displayName(), openAccount, null, UserLimits.NONE, LoginProof.NONE));
         }
         ConfiguredUser anonymous = policy.noAuthUser();
         if (anonymous != null && anonymous.isNkey() && credentials.isAnonymous()) {
@@ -70,8 +70,8 @@ public final class ConfiguredAuthenticator implements Authenticator {
             Credentials implied =
                     credentials.as(anonymous.name(), anonymous.password().configured());
             return anonymous.allows(policy.type())
-                    ? Claim.withoutProof(implied, anonymous.identity())
-                    : Claim.toNobody(implied);
+                    ? ClaimedUser.withoutProof(implied, anonymous.identity())
+                    : ClaimedUser.toNobody(implied);
         }
         if (users.hasNames() && credentials.user() != null) {
             return byName(credentials, credentials.user());
@@ -84,44 +84,44 @@ public final class ConfiguredAuthenticator implements Authenticator {
         return policy.mapsCertificates() && (users.hasNames() || policy.noAuthUser() == ConfiguredUser.IMPLICIT);
     }
 
-    private Claim byNkey(Credentials credentials, String nkey) {
+    private ClaimedUser byNkey(Credentials credentials, String nkey) {
         ConfiguredUser user = users.withNkey(nkey);
         if (user == null || !user.allows(policy.type())) {
-            return Claim.toNobody(credentials);
+            return ClaimedUser.toNobody(credentials);
         }
         return user == policy.noAuthUser()
-                ? Claim.withoutProof(credentials, user.identity())
-                : Claim.bySignature(credentials, user);
+                ? ClaimedUser.withoutProof(credentials, user.identity())
+                : ClaimedUser.bySignature(credentials, user);
     }
 
-    private Claim byCertificate(Credentials credentials) {
+    private ClaimedUser byCertificate(Credentials credentials) {
         ConfiguredUser user = credentials.certs().isEmpty()
                 ? null
                 : users.of(credentials.certs().get(0), policy.type());
         return user == null
-                ? Claim.toNobody(credentials)
-                : Claim.byPassword(credentials.as(user.name(), credentials.pass()), user);
+                ? ClaimedUser.toNobody(credentials)
+                : ClaimedUser.byPassword(credentials.as(user.name(), credentials.pass()), user);
     }
 
-    private Claim byName(Credentials credentials, String name) {
+    private ClaimedUser byName(Credentials credentials, String name) {
         ConfiguredUser user = users.named(name);
         if (user == null || !user.allows(policy.type())) {
-            return Claim.toNobody(credentials);
+            return ClaimedUser.toNobody(credentials);
         }
         // The no_auth_user needs no proof anyway.
         return users.isDefinedByCertificate(user) && user != policy.noAuthUser()
-                ? Claim.toNobody(credentials)
-                : Claim.byPassword(credentials, user);
+                ? ClaimedUser.toNobody(credentials)
+                : ClaimedUser.byPassword(credentials, user);
     }
 
-    private Claim bySingleSecret(Credentials credentials) {
+    private ClaimedUser bySingleSecret(Credentials credentials) {
         ConfiguredUser holder = policy.tokenHolder();
         if (holder != null) {
-            return Claim.byToken(credentials, holder);
+            return ClaimedUser.byToken(credentials, holder);
         }
         ConfiguredUser single = policy.singleUser();
         return single != null && single.name().equals(credentials.user())
-                ? Claim.byPassword(credentials, single)
-                : Claim.toNobody(credentials);
+                ? ClaimedUser.byPassword(credentials, single)
+                : ClaimedUser.toNobody(credentials);
     }
 }

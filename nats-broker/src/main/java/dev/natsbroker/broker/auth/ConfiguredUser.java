@@ -22,8 +22,8 @@ record ConfiguredUser(String name, UserIdentity identity, Password password, Set
     static ConfiguredUser of(UserOptions options, String account, @Nullable PermissionOptions defaults) {
         PermissionOptions granted = options.permissions() == null ? defaults : options.permissions();
         Password password = new Password(options.password());
-        Proof proof =
-                options.nkey() == null ? new Proof.Secret(password.configured()) : new Proof.Signature(options.nkey());
+        LoginProof proof =
+                options.nkey() == null ? new LoginProof.Secret(password.configured()) : new LoginProof.Signature(options.nkey());
         UserIdentity identity = UserIdentity.of(
                         options.identity(),
                         account,
@@ -50,7 +50,7 @@ record ConfiguredUser(String name, UserIdentity identity, Password password, Set
     }
 
     boolean isNkey() {
-        return identity.proof() instanceof Proof.Signature;
+        return identity.proof() instanceof LoginProof.Signature;
     }
 
     boolean allows(ConnectionType type) {

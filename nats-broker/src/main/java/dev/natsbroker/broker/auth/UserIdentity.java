@@ -20,7 +20,7 @@ public record UserIdentity(
         String accountName,
         @Nullable Permissions permissions,
         UserLimits limits,
-        Proof proof,
+        LoginProof proof,
         boolean proxyRequired,
         @Nullable String proxy,
         @Nullable SignedUser signed) {
@@ -33,7 +33,7 @@ public record UserIdentity(
             String accountName,
             @Nullable Permissions permissions,
             UserLimits limits,
-            Proof proof) {
+            LoginProof proof) {
         return new UserIdentity(name, accountName, permissions, limits, proof, false, null, null);
     }
 
@@ -42,7 +42,7 @@ public record UserIdentity(
         if (name == null) {
             return "User \"N/A\"";
         }
-        if (proof instanceof Proof.Signature || proof instanceof Proof.Jwt) {
+        if (proof instanceof LoginProof.Signature || proof instanceof LoginProof.Jwt) {
             return "Nkey " + Subjects.quote(name);
         }
         return name.equals(REDACTED) ? TOKEN_LABEL : "User " + Subjects.quote(name);
@@ -75,7 +75,7 @@ public record UserIdentity(
         return new UserIdentity(name, accountName, permissions, ending, proof, proxyRequired, proxy, signed);
     }
 
-    UserIdentity provenBy(Proof newProof) {
+    UserIdentity provenBy(LoginProof newProof) {
         return new UserIdentity(name, accountName, permissions, limits, newProof, proxyRequired, proxy, signed);
     }
 

@@ -470,7 +470,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
      * @param subscriptionCount how many subscriptions it has told of
      * @param subscriptions these, if they are wanted
      */
-    public PeerFigures figures(PeerInfo peer, int subscriptionCount, List<PeerSubscription> subscriptions) {
+    public PeerFigures figures(PeerHandshake peer, int subscriptionCount, List<PeerSubscription> subscriptions) {
         Moment now = Moment.now(host.clock());
         return new PeerFigures(
                 id,
@@ -489,7 +489,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
     }
 
     /** How traces show the connection; {@code peer} is what the other server has said of itself, if it has. Any thread. */
-    public TracedConnection traced(ConnectionKind shown, @Nullable PeerInfo peer) {
+    public TracedConnection traced(ConnectionKind shown, @Nullable PeerHandshake peer) {
         return new TracedConnection(
                 shown, id(), peer == null ? "" : peer.serverName(), peer != null && peer.takesTraces());
     }

@@ -17,7 +17,7 @@ public record PeerLogin(
         @Nullable ServerLogin wanted, @Nullable TlsOptions tls) {
 
     /** Whether a server may sign in that has sent {@code connect}, after {@code handshake} if there was one. */
-    public boolean admits(PeerInfo connect, @Nullable TlsInfo handshake) {
+    public boolean admits(PeerHandshake connect, @Nullable TlsInfo handshake) {
         if (isByCertificate()) {
             return wanted != null
                     && handshake != null

@@ -56,7 +56,7 @@ final class OptionsCheck {
         if (options.jetStream().enabled() && options.jetStream().storeDirectory() == null) {
             warnings.add("Temporary storage directory used, data could be lost on system reboot");
         }
-        warnings.addAll(NeedlessOptions.warningsOf(options));
+        warnings.addAll(IgnoredOptions.warningsOf(options));
         return warnings;
     }
 

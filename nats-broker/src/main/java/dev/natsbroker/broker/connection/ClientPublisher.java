@@ -5,14 +5,14 @@ import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.message.MessageOrigin;
+import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.MessageSource;
-import dev.natsbroker.broker.message.OriginInfo;
+import dev.natsbroker.broker.message.SenderInfo;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.ConnectOptions;
 import dev.natsbroker.broker.protocol.ControlLines;
 import dev.natsbroker.broker.protocol.ProtocolError;
-import dev.natsbroker.broker.routing.RouteCache;
+import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.Tracing;
 import dev.natsbroker.broker.subject.Subjects;
@@ -22,7 +22,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** PUB and HPUB of one client: checks, mappings, routing and the answer when nobody listens. Owned by the event loop. */
-final class ClientPublisher implements MessageOrigin {
+final class ClientPublisher implements MessageSender {
     private static final byte[] GATEWAY_REPLY = ascii("_GR_.");
     private static final byte[] SERVICE_REPLY = ascii("_R_.");
     private static final byte[] JETSTREAM_ACK = ascii("$JS.ACK.");
@@ -56,7 +56,7 @@ final class ClientPublisher implements MessageOrigin {
     void publish(Message message) {
 
         message.origin(this);
-        RouteCache routes = login.routes();
+        MatchCache routes = login.routes();
         if (Tracing.isAskedFor(message, routes)) {
             publishTraced(message, routes);
         } else {
@@ -64,7 +64,7 @@ final class ClientPublisher implements MessageOrigin {
         }
     }
 
-    private void publishTraced(Message message, RouteCache routes) {
+    private void publishTraced(Message message, MatchCache routes) {
         Tracing tracing = loop.router().tracing();
         Trace way = tracing.isSampled(message, routes) ? tracing.begin(message, routes, connection.traced()) : null;
         if (way == null) {
@@ -86,7 +86,7 @@ final class ClientPublisher implements MessageOrigin {
         return true;
     }
 
-    private void publish(Message message, RouteCache routes, @Nullable Trace way) {
+    private void publish(Message message, MatchCache routes, @Nullable Trace way) {
         byte[] bytes = message.buffer();
         int offset = message.subjectOffset();
         int length = message.subjectLength();
@@ -180,7 +180,7 @@ final class ClientPublisher implements MessageOrigin {
     }
 
     /** The status goes to a plain subscription of the requester itself, to one if several match. */
-    private void answerNoResponders(Message request, RouteCache routes) {
+    private void answerNoResponders(Message request, MatchCache routes) {
         Subscription inbox = Router.plainSubscription(
                 connection, request.buffer(), request.replyOffset(), request.replyLength(), routes);
         if (inbox != null) {
@@ -189,7 +189,7 @@ final class ClientPublisher implements MessageOrigin {
     }
 
     @Override
-    public OriginInfo describe() {
+    public SenderInfo describe() {
         return connection.snapshot(false).origin();
     }
 

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.connection;
 
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.link.TlsInfo;
-import dev.natsbroker.broker.message.OriginInfo;
+import dev.natsbroker.broker.message.SenderInfo;
 import dev.natsbroker.broker.message.SignedUser;
 import java.time.Instant;
 import java.util.List;
@@ -34,8 +34,8 @@ public record ClientSnapshot(
         long expiresSeconds,
         List<SubscriptionSnapshot> subscriptionList) {
     /** The client as advisories show it. */
-    public OriginInfo origin() {
-        return new OriginInfo(
+    public SenderInfo origin() {
+        return new SenderInfo(
                 traffic.start(),
                 traffic.ip(),
                 traffic.id(),

@@ -102,7 +102,7 @@ public final class Clients {
         this.settings = newSettings;
         this.webSocketSettings = forWebSocket;
         refresh();
-        SurplusClients.turnAway(this);
+        ExcessClients.turnAway(this);
     }
 
     /** Open connections look again at what applies to them: their account has changed. */

@@ -20,7 +20,7 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ConnectOptions;
 import dev.natsbroker.broker.protocol.ProtocolError;
-import dev.natsbroker.broker.routing.RouteCache;
+import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.runtime.Timers;
 import java.util.Base64;
 import java.util.List;
@@ -41,7 +41,7 @@ final class Login implements Authentication.Peer {
     private @Nullable String nonce;
     private Timers.@Nullable Timer timeout;
     private Account account;
-    private RouteCache routes;
+    private MatchCache routes;
     /** The name that a client gave which was rejected: monitoring shows who tried. */
     private volatile @Nullable String refusedName;
     /** The user whose JWT a client has shown that an auth callout has then rejected. */
@@ -244,7 +244,7 @@ final class Login implements Authentication.Peer {
     }
 
     /** This loop's way to the receivers of the account. */
-    RouteCache routes() {
+    MatchCache routes() {
         return routes;
     }
 

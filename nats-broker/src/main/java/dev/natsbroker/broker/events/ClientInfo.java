@@ -2,7 +2,7 @@ package dev.natsbroker.broker.events;
 
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.JsonWritable;
-import dev.natsbroker.broker.message.OriginInfo;
+import dev.natsbroker.broker.message.SenderInfo;
 import dev.natsbroker.broker.message.SignedUser;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -19,7 +19,7 @@ public record ClientInfo(String json) {
      * @param served the account whose API was asked: another one than the client's if that imports it
      * @param cluster the name of the server's cluster; empty if it has none
      */
-    public static ClientInfo of(OriginInfo client, String served, String server, String cluster) {
+    public static ClientInfo of(SenderInfo client, String served, String server, String cluster) {
         if (!served.equals(client.account())) {
             return ofImporter(client, served, server, cluster);
         }
@@ -46,7 +46,7 @@ public record ClientInfo(String json) {
     }
 
     /** Who the client of another account is, is not for the users of this one. */
-    private static ClientInfo ofImporter(OriginInfo client, String served, String server, String cluster) {
+    private static ClientInfo ofImporter(SenderInfo client, String served, String server, String cluster) {
         return new ClientInfo(GoJson.compactText((JsonWritable) json -> {
             json.writeStartObject();
             json.writeStringProperty("acc", client.account());

@@ -2,12 +2,12 @@ package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.auth.AuthResult;
 import dev.natsbroker.broker.auth.Authenticator;
-import dev.natsbroker.broker.auth.Claim;
+import dev.natsbroker.broker.auth.ClaimedUser;
 import dev.natsbroker.broker.auth.ConfiguredAuthenticator;
 import dev.natsbroker.broker.auth.Credentials;
+import dev.natsbroker.broker.auth.LoginProof;
 import dev.natsbroker.broker.auth.LoginRequirements;
 import dev.natsbroker.broker.auth.Permissions;
-import dev.natsbroker.broker.auth.Proof;
 import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.CalloutOptions;
@@ -49,7 +49,7 @@ public final class CalloutAuthenticator implements Authenticator {
                 .thenCompose(Function.identity());
     }
 
-    private CompletionStage<AuthResult> decide(Claim claim) {
+    private CompletionStage<AuthResult> decide(ClaimedUser claim) {
         if (isOfService(claim)) {
             return CompletableFuture.completedFuture(limited(claim.check()));
         }
@@ -62,8 +62,8 @@ public final class CalloutAuthenticator implements Authenticator {
     /** {@inheritDoc} The auth callout is asked again about those whom it has admitted; they stay until it answers. */
     @Override
     public CompletionStage<AuthResult> reauthenticate(Credentials credentials, UserIdentity known) {
-        Claim claim = configured.claim(credentials);
-        if (known.proof() instanceof Proof.Callout && isKnown(known.accountName())) {
+        ClaimedUser claim = configured.claim(credentials);
+        if (known.proof() instanceof LoginProof.Callout && isKnown(known.accountName())) {
             return server.afterReload().add(known.proof(), () -> ask(claim));
         }
         return CompletableFuture.completedFuture(
@@ -73,14 +73,14 @@ public final class CalloutAuthenticator implements Authenticator {
     }
 
     /** Whether the claim is to one of {@code auth_users}. Where a rule has found a user, that counts, and not what the peer says. */
-    private boolean isOfService(Claim claim) {
+    private boolean isOfService(ClaimedUser claim) {
         UserIdentity user = claim.identity();
         String name = user == null ? claim.credentials().displayName() : user.name();
         return name != null && callout.users().contains(name);
     }
 
     /** Whether the auth callout decides although the user may be configured. {@code allowed_accounts} exempts no leaf node. */
-    private boolean isDelegated(Claim claim) {
+    private boolean isDelegated(ClaimedUser claim) {
         UserIdentity user = claim.identity();
         return user == null
                 || claim.credentials().isOfLeafNode()
@@ -89,7 +89,7 @@ public final class CalloutAuthenticator implements Authenticator {
                 || callout.allowedAccounts().contains(user.accountName());
     }
 
-    private CompletionStage<AuthResult> ask(Claim claim) {
+    private CompletionStage<AuthResult> ask(ClaimedUser claim) {
         Callouts.Service service = new Callouts.Service(callout.account(), callout.issuer(), callout.xkey());
         UserIdentity user = claim.identity();
         boolean proxyRequired = user == null ? options.authorization().proxyRequired() : user.proxyRequired();
@@ -128,7 +128,7 @@ public final class CalloutAuthenticator implements Authenticator {
                         account,
                         permissions == null ? null : Permissions.of(permissions),
                         TokenLimits.ofGranted(user.nats(), end, 0),
-                        new Proof.Callout(answer.text(), null))
+                        new LoginProof.Callout(answer.text(), null))
                 .signedAs(new SignedUser(null, account, "", account, List.of()))
                 .requiringProxy(TokenUsers.needsProxy(user.nats()));
     }

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.auth.AuthResult;
-import dev.natsbroker.broker.auth.Proof;
+import dev.natsbroker.broker.auth.LoginProof;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import java.time.Duration;
 import java.util.Map;
@@ -29,7 +29,7 @@ public final class CalloutQueue {
             new AtomicReferenceArray<>(OPEN_MAX);
 
     /** The turn of the newest request about each login; the JWT that an auth callout has granted tells logins apart. */
-    private final Map<Proof, CompletableFuture<Boolean>> waiting = new ConcurrentHashMap<>();
+    private final Map<LoginProof, CompletableFuture<Boolean>> waiting = new ConcurrentHashMap<>();
 
     private final AtomicInteger added = new AtomicInteger();
     private final BrokerClock clock;
@@ -41,7 +41,7 @@ public final class CalloutQueue {
     }
 
     /** Sends the request when an earlier one has been answered, unless a newer one about the same login has come by then. */
-    CompletionStage<AuthResult> add(Proof login, Supplier<CompletionStage<AuthResult>> request) {
+    CompletionStage<AuthResult> add(LoginProof login, Supplier<CompletionStage<AuthResult>> request) {
         long since = clock.nanoTime();
         CompletableFuture<Boolean> turn = new CompletableFuture<>();
         waiting.put(login, turn);

@@ -42,7 +42,7 @@ public record OperatorMode(
             ServerLog log,
             Disk disk,
             VerifiedTokens tokens,
-            @Nullable AccountFinder finder) {
+            @Nullable AccountResolver finder) {
         OperatorOptions given = options.authorization().operator();
         List<Token> operators =
                 given.operators().stream().map(text -> operator(text, tokens)).toList();

@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Asks whoever knows accounts in the system account: other servers, or a client that offers the same service. */
 final class ServerLookup implements AccountSource {
-    private final Surveys surveys;
+    private final ScatterGather surveys;
     private final Duration patience;
     private volatile @Nullable String systemAccount;
 
-    ServerLookup(Surveys surveys, Duration patience) {
+    ServerLookup(ScatterGather surveys, Duration patience) {
         this.surveys = surveys;
         this.patience = patience;
     }

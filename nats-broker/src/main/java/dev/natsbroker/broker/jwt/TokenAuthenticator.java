@@ -3,8 +3,8 @@ package dev.natsbroker.broker.jwt;
 import dev.natsbroker.broker.auth.AuthResult;
 import dev.natsbroker.broker.auth.Authenticator;
 import dev.natsbroker.broker.auth.Credentials;
+import dev.natsbroker.broker.auth.LoginProof;
 import dev.natsbroker.broker.auth.LoginRequirements;
-import dev.natsbroker.broker.auth.Proof;
 import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.message.SignedUser;
 import dev.natsbroker.broker.runtime.BrokerClock;
@@ -26,7 +26,7 @@ public final class TokenAuthenticator implements Authenticator {
     private final @Nullable String sentinel;
     private final @Nullable CalloutServer server;
     private final @Nullable Callouts callouts;
-    private final @Nullable AccountFinder finder;
+    private final @Nullable AccountResolver finder;
     private final Executor slow;
 
     /**
@@ -38,7 +38,7 @@ public final class TokenAuthenticator implements Authenticator {
             OperatorMode mode,
             BrokerClock clock,
             @Nullable CalloutServer server,
-            @Nullable AccountFinder finder,
+            @Nullable AccountResolver finder,
             Executor slow) {
         this.users = new TokenUsers(mode.accounts(), mode::welcomes, clock);
         this.mode = mode;
@@ -103,7 +103,7 @@ public final class TokenAuthenticator implements Authenticator {
 
     private CompletionStage<AuthResult> admit(Token user, String text, Credentials credentials) {
         TrustedAccount account = users.accountOf(user);
-        Proof.Jwt proof = new Proof.Jwt(text, credentials.isSignedBy(user.subject()));
+        LoginProof.Jwt proof = new LoginProof.Jwt(text, credentials.isSignedBy(user.subject()));
         requireProof(user, account, proof);
         UserIdentity identity = users.identity(user, account, credentials, proof);
         if (finder != null) {
@@ -131,7 +131,7 @@ public final class TokenAuthenticator implements Authenticator {
         Token user = answer.user();
         TrustedAccount account = users.accountOf(user);
         requireMaySend(asked, account);
-        Proof proof = new Proof.Callout(answer.text(), ((Proof.Jwt) entry.proof()).text());
+        LoginProof proof = new LoginProof.Callout(answer.text(), ((LoginProof.Jwt) entry.proof()).text());
         UserIdentity identity = users.identity(user, account, credentials, proof);
         return succeeding(entry, identity).named(answer.nameOr(credentials));
     }
@@ -156,10 +156,10 @@ public final class TokenAuthenticator implements Authenticator {
     }
 
     private AuthResult recheck(Credentials credentials, UserIdentity known) {
-        Proof proof = known.proof();
-        String text = proof instanceof Proof.Jwt jwt
+        LoginProof proof = known.proof();
+        String text = proof instanceof LoginProof.Jwt jwt
                 ? jwt.text()
-                : proof instanceof Proof.Callout callout ? callout.jwt() : null;
+                : proof instanceof LoginProof.Callout callout ? callout.jwt() : null;
         if (text == null) {
             return new AuthResult.Rejected("authentication error - no user JWT");
         }
@@ -173,12 +173,12 @@ public final class TokenAuthenticator implements Authenticator {
         }
         TrustedAccount account = users.accountOf(user);
         requireProof(user, account, proof);
-        if (proof instanceof Proof.Callout callout && callout.presented() != null) {
+        if (proof instanceof LoginProof.Callout callout && callout.presented() != null) {
             requireStillSent(Token.readAgain(callout.presented(), Token.Kind.USER), account);
         }
         UserIdentity identity =
                 users.identity(user, account, credentials, proof).named(known.name());
-        return new AuthResult.Accepted(proof instanceof Proof.Callout ? succeeding(known, identity) : identity);
+        return new AuthResult.Accepted(proof instanceof LoginProof.Callout ? succeeding(known, identity) : identity);
     }
 
     /** The account whose auth callout has admitted a peer must stand by the JWT that was presented, which may have expired since. */
@@ -191,12 +191,12 @@ public final class TokenAuthenticator implements Authenticator {
     }
 
     /** Only the owner of the user's key can sign the nonce; a bearer need not be the owner. */
-    private static void requireProof(Token user, TrustedAccount account, Proof proof) {
+    private static void requireProof(Token user, TrustedAccount account, LoginProof proof) {
         if (TokenUsers.isBearer(user, account)) {
             if (!account.allowsBearers()) {
                 throw new InvalidTokenException("its account allows no bearer tokens");
             }
-        } else if (proof instanceof Proof.Jwt jwt && !jwt.isNonceSigned()) {
+        } else if (proof instanceof LoginProof.Jwt jwt && !jwt.isNonceSigned()) {
             throw new InvalidTokenException("the client has not signed the nonce");
         }
     }

@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.auth.Credentials;
+import dev.natsbroker.broker.auth.LoginProof;
 import dev.natsbroker.broker.auth.Permissions;
-import dev.natsbroker.broker.auth.Proof;
 import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.message.SignedUser;
@@ -82,7 +82,7 @@ record TokenUsers(Map<String, TrustedAccount> accounts, Predicate<String> isWelc
     }
 
     /** Who a peer is that has shown {@code user}, if that may connect as the peer does. */
-    UserIdentity identity(Token user, TrustedAccount account, Credentials credentials, Proof proof) {
+    UserIdentity identity(Token user, TrustedAccount account, Credentials credentials, LoginProof proof) {
         JsonNode claims = claims(user, account);
         requireAllowed(claims, credentials);
         PermissionOptions granted = TokenPermissions.read(claims);
@@ -96,12 +96,12 @@ record TokenUsers(Map<String, TrustedAccount> accounts, Predicate<String> isWelc
         PermissionOptions options = granted == null ? account.defaultPermissions() : granted;
         long end = TokenLimits.end(user.expires(), UserTimes.endOfWindow(claims, clock.now()));
         // Whoever can read the JWT of a bearer can log in with it.
-        String shown = proof instanceof Proof.Jwt jwt && !isBearer(user, account) ? jwt.text() : null;
+        String shown = proof instanceof LoginProof.Jwt jwt && !isBearer(user, account) ? jwt.text() : null;
         UserIdentity identity = UserIdentity.of(
                         user.subject(),
                         account.key(),
                         options == null ? null : Permissions.of(options),
-                        proof instanceof Proof.Callout
+                        proof instanceof LoginProof.Callout
                                 ? TokenLimits.ofGranted(
                                         claims, end, account.token().expires())
                                 : TokenLimits.ofPresented(

@@ -5,7 +5,7 @@ import dev.natsbroker.broker.message.DeferredSink;
 import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
-import dev.natsbroker.broker.message.PublisherPlaces;
+import dev.natsbroker.broker.message.PerThreadSlots;
 import dev.natsbroker.broker.message.StreamOutcome;
 import dev.natsbroker.broker.message.Subscription;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +31,7 @@ public final class LaneIntake implements BatchedOutput {
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Lane lane;
-    private final PublisherPlaces<Desk> desks;
+    private final PerThreadSlots<BatchPool> desks;
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicLong waitingMessages = new AtomicLong();
     private final long waitingBytesMax;
@@ -60,7 +60,7 @@ public final class LaneIntake implements BatchedOutput {
             BiConsumer<LaneReceiver, Throwable> onFailure,
             UnaryOperator<LaneReceiver> interceptor) {
         this.lane = lane;
-        this.desks = new PublisherPlaces<>(() -> new Desk(this));
+        this.desks = new PerThreadSlots<>(() -> new BatchPool(this));
         this.waitingMessagesMax = waitingMessagesMax;
         this.waitingBytesMax = waitingBytesMax;
         this.onFailure = onFailure;
@@ -86,7 +86,7 @@ public final class LaneIntake implements BatchedOutput {
 
     @Override
     public void flush(DeliveryBatch batch) {
-        Parcel parcel = desks.at(batch.index()).close();
+        MessageBatch parcel = desks.at(batch.index()).close();
         if (parcel != null) {
             waitingBytes.addAndGet(parcel.bytes());
             waitingMessages.addAndGet(parcel.count());
@@ -95,11 +95,11 @@ public final class LaneIntake implements BatchedOutput {
     }
 
     private void add(LaneReceiver receiver, Message message, DeliveryBatch batch) {
-        Desk desk = desks.at(batch.index());
+        BatchPool desk = desks.at(batch.index());
         if (desk.isClear()) {
             batch.touchElsewhere(this);
         }
-        Parcel parcel = desk.open();
+        MessageBatch parcel = desk.open();
         long bytes = waitingBytes.get() + parcel.bytes();
         if (slow) {
             batch.askToStall(SLOW_NANOS);

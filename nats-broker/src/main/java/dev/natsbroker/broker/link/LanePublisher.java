@@ -18,7 +18,7 @@ public final class LanePublisher implements AccountPublishers {
 
     /** A publisher for one more thread, which becomes one of {@code threads}. */
     public LanePublisher(PublishingThreads threads, RandomGenerator random) {
-        HandOver handOver = threads.add();
+        CrossLoopDelivery handOver = threads.add();
         this.batch = new DeliveryBatch(handOver.number(), handOver::send);
         this.router = new Router(batch, random);
     }

@@ -39,7 +39,7 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
     private final SpareChunks spareChunks;
     private final LoopCounters counters = new LoopCounters();
     private final PublishingThreads publishingThreads;
-    private final HandOver handOver;
+    private final CrossLoopDelivery handOver;
     private final Router router;
     private final Timers timers;
     private final OutboundMemory outboundMemory;
@@ -237,7 +237,7 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
     }
 
     /** The way from this loop to the others. */
-    public HandOver handOver() {
+    public CrossLoopDelivery handOver() {
         return handOver;
     }
 

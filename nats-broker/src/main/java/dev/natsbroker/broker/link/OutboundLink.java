@@ -2,7 +2,7 @@ package dev.natsbroker.broker.link;
 
 import dev.natsbroker.broker.message.BatchedOutput;
 import dev.natsbroker.broker.message.DeliveryBatch;
-import dev.natsbroker.broker.message.PublisherPlaces;
+import dev.natsbroker.broker.message.PerThreadSlots;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ public final class OutboundLink implements BatchedOutput {
     private final LoopContext loop;
     private final OutboundQueue queue;
     private final Staging staged;
-    private final PublisherPlaces<Staging> remote;
+    private final PerThreadSlots<Staging> remote;
     private final Backlog backlog;
     private volatile LinkLimits limits;
     private @Nullable Announcements announcements;
@@ -38,7 +38,7 @@ public final class OutboundLink implements BatchedOutput {
         this.limits = limits;
         this.queue = new OutboundQueue(this, loop);
         this.staged = new Staging(loop.spareChunks()::take, loop.currentRead());
-        this.remote = new PublisherPlaces<>(loop::newStaging);
+        this.remote = new PerThreadSlots<>(loop::newStaging);
         this.backlog = new Backlog(this, owner, queue);
     }
 

@@ -10,7 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class PublishingThreads {
     private final LoopContext[] loops;
-    private final List<HandOver> handOvers = new CopyOnWriteArrayList<>();
+    private final List<CrossLoopDelivery> handOvers = new CopyOnWriteArrayList<>();
     private final ReentrantLock adding = new ReentrantLock();
 
     /** @param loops the contexts of the event loops by number, each once it is made */
@@ -19,10 +19,10 @@ public final class PublishingThreads {
     }
 
     /** Adds a thread; returns its way to the loops, which knows its number. */
-    HandOver add() {
+    CrossLoopDelivery add() {
         adding.lock();
         try {
-            HandOver added = new HandOver(handOvers.size(), loops);
+            CrossLoopDelivery added = new CrossLoopDelivery(handOvers.size(), loops);
             handOvers.add(added);
             return added;
         } finally {
@@ -31,7 +31,7 @@ public final class PublishingThreads {
     }
 
     /** The way from the thread with this number to the loops. */
-    HandOver handOver(int number) {
+    CrossLoopDelivery handOver(int number) {
         return handOvers.get(number);
     }
 }

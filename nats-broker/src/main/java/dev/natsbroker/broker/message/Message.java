@@ -35,7 +35,7 @@ public final class Message {
     private byte[] tailBuffer = buffer;
     private int tailOffset;
     private int tailLength;
-    private @Nullable MessageOrigin origin;
+    private @Nullable MessageSender origin;
 
     /** Points the view at the subject, reply ({@code replyLength} 0: none) and body in {@code buffer}. */
     public void point(byte[] buffer, int subjectOffset, int subjectLength, int replyOffset, int replyLength) {
@@ -98,14 +98,14 @@ public final class Message {
     }
 
     /** Says who published what the view shows from now on. */
-    public void origin(@Nullable MessageOrigin sender) {
+    public void origin(@Nullable MessageSender sender) {
         if (this.origin != sender) {
             this.origin = sender;
         }
     }
 
     /** Who published it, or null if it was the server itself. */
-    public @Nullable MessageOrigin origin() {
+    public @Nullable MessageSender origin() {
         return origin;
     }
 

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.monitoring;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.link.LoopContext;
-import dev.natsbroker.broker.routing.RouteCache;
+import dev.natsbroker.broker.routing.MatchCache;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.IntSummaryStatistics;
@@ -57,7 +57,7 @@ public record MatchCounts(long hits, long misses, long cached, long receivers, i
     private static MatchCounts countedBy(LoopContext loop, List<Account> accounts) {
         MatchCounts sum = NONE;
         for (Account account : accounts) {
-            RouteCache cache = loop.router().cacheOf(account);
+            MatchCache cache = loop.router().cacheOf(account);
             IntSummaryStatistics fanouts = cache.fanouts();
             sum = sum.plus(new MatchCounts(
                     cache.hits(), cache.misses(), fanouts.getCount(), fanouts.getSum(), Math.max(0, fanouts.getMax())));

@@ -2,8 +2,8 @@ package dev.natsbroker.broker.routing;
 
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.message.HeaderEdit;
-import dev.natsbroker.broker.message.MessageOrigin;
-import dev.natsbroker.broker.message.OriginInfo;
+import dev.natsbroker.broker.message.MessageSender;
+import dev.natsbroker.broker.message.SenderInfo;
 import dev.natsbroker.broker.message.SignedUser;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -35,7 +35,7 @@ public final class RequestInfo {
     /** A header, with all that it depends on. */
     private record Written(
             RequestInfo info,
-            @Nullable MessageOrigin origin,
+            @Nullable MessageSender origin,
             String account,
             long roundTripNanos,
             @Nullable String service,
@@ -53,7 +53,7 @@ public final class RequestInfo {
      * @param firstAccount the account in which the request was published
      * @param service the account that imports the service from a third one, if the request came through it
      */
-    HeaderEdit header(@Nullable MessageOrigin origin, String firstAccount, @Nullable String service, Recent recent) {
+    HeaderEdit header(@Nullable MessageSender origin, String firstAccount, @Nullable String service, Recent recent) {
         String account = origin == null ? firstAccount : origin.account();
         long roundTrip = origin == null ? 0 : origin.roundTripNanos();
         int slot = (System.identityHashCode(origin) ^ System.identityHashCode(this)) & (recent.written.length - 1);
@@ -73,7 +73,7 @@ public final class RequestInfo {
 
     /** The same with the reply subject that the import replaces: a stream reads a fast batch from it. */
     HeaderEdit headerWithReply(
-            @Nullable MessageOrigin origin, String firstAccount, @Nullable String service, String reply) {
+            @Nullable MessageSender origin, String firstAccount, @Nullable String service, String reply) {
         StringBuilder json =
                 new StringBuilder(origin == null ? ofAccount(firstAccount, service) : json(origin, service));
         json.setLength(json.length() - 1);
@@ -88,7 +88,7 @@ public final class RequestInfo {
     }
 
     /** The value of the header. */
-    String json(@Nullable MessageOrigin origin, @Nullable String service) {
+    String json(@Nullable MessageSender origin, @Nullable String service) {
         StringBuilder json = new StringBuilder("{");
         if (origin != null && share) {
             appendAll(json, origin.describe(), service);
@@ -99,7 +99,7 @@ public final class RequestInfo {
         return json.append('}').toString();
     }
 
-    private void appendAll(StringBuilder json, OriginInfo client, @Nullable String service) {
+    private void appendAll(StringBuilder json, SenderInfo client, @Nullable String service) {
         json.append("\"start\":").append(GoJson.compactText(GoJson.text(client.start())));
         json.append(",\"host\":").append(GoJson.compactText(client.host()));
         json.append(",\"id\":").append(client.id()).append(',');

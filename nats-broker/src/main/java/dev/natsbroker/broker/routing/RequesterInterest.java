@@ -8,16 +8,16 @@ import org.jspecify.annotations.Nullable;
 /** Whether the client that has asked a service of another account still listens for responses. Owned by the thread of the routes. */
 final class RequesterInterest implements BooleanSupplier {
     private final byte[] inbox;
-    private final RouteCache routes;
+    private final MatchCache routes;
 
     /** @param routes those of the requester's account */
-    RequesterInterest(byte[] inbox, RouteCache routes) {
+    RequesterInterest(byte[] inbox, MatchCache routes) {
         this.inbox = inbox;
         this.routes = routes;
     }
 
     /** The requester whom responses to {@code reply} reach; null if it is not the subject of an open request. */
-    static @Nullable RequesterInterest behind(byte[] reply, RouteCache routes, Router router) {
+    static @Nullable RequesterInterest behind(byte[] reply, MatchCache routes, Router router) {
         if (reply.length != ServiceResponses.SUBJECT_LENGTH && reply.length != MeasuredReplies.LENGTH) {
             return null;
         }

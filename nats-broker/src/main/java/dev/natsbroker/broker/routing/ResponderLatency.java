@@ -4,7 +4,7 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.ResponseWatcher;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.message.MessageOrigin;
+import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import java.util.Map;
 import java.util.Queue;
@@ -56,7 +56,7 @@ final class ResponderLatency {
                 String reply =
                         MeasuredReplies.read(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
                 Long began = reply == null ? null : deliveredNanos.remove(reply);
-                MessageOrigin responder = message.origin();
+                MessageSender responder = message.origin();
                 if (reply != null && began != null && responder != null) {
                     report(account, reply, responder, clock.nanoTime() - began);
                 }
@@ -73,7 +73,7 @@ final class ResponderLatency {
         }
     }
 
-    private void report(String account, String reply, MessageOrigin responder, long nanos) {
+    private void report(String account, String reply, MessageSender responder, long nanos) {
         long roundTrip = responder.roundTripNanos();
         long service = Math.max(0, nanos - roundTrip);
         String json = "{\"account\":" + GoJson.compactText(account) + ",\"req_id\":\"" + reply

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Publishes to the subscribers of an account by a router. Owned by the router's thread. */
 public final class RoutedPublisher implements Publisher {
     private final Router router;
-    private final RouteCache routes;
+    private final MatchCache routes;
     private final LongSupplier stallNanos;
 
     /** @param stallNanos how long receivers have asked publishers to pause since it was asked last */
@@ -36,7 +36,7 @@ public final class RoutedPublisher implements Publisher {
         OutboundMessage made = null;
         for (int i = 0; i < matches.plainCount(); i++) {
             MessageSink sink = matches.plain(i).sink();
-            if (sink.isReceiver() && !sink.isInternal() && !Route.isOfImporter(sink)) {
+            if (sink.isReceiver() && !sink.isInternal() && !Receivers.isOfImporter(sink)) {
                 made = made == null ? message.get() : made;
                 sink.deliver(made.view(), matches.plain(i), router.batch());
             }

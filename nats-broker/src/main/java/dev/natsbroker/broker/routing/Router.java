@@ -25,17 +25,17 @@ public final class Router {
 
     private final DeliveryBatch batch;
     private final RandomGenerator random;
-    private final WideDelivery wide;
+    private final RemoteDelivery wide;
     private final Tracing tracing;
-    private final Crossings crossings = new Crossings();
+    private final AccountHops crossings = new AccountHops();
     private final ReadTime time = new ReadTime();
-    private final Map<Account, RouteCache> caches = new IdentityHashMap<>();
+    private final Map<Account, MatchCache> caches = new IdentityHashMap<>();
 
     /** A router for the thread that owns {@code batch}; {@code random} picks queue members. */
     public Router(DeliveryBatch batch, RandomGenerator random) {
         this.batch = batch;
         this.random = random;
-        this.wide = new WideDelivery(this, batch, random);
+        this.wide = new RemoteDelivery(this, batch, random);
         this.tracing = new Tracing(this, random);
     }
 
@@ -50,7 +50,7 @@ public final class Router {
     }
 
     /** The messages that this thread takes into other accounts. */
-    Crossings crossings() {
+    AccountHops crossings() {
         return crossings;
     }
 
@@ -65,8 +65,8 @@ public final class Router {
     }
 
     /** This thread's cache for {@code account}; publishers keep it instead of asking for each message. */
-    public RouteCache cacheOf(Account account) {
-        return caches.computeIfAbsent(account, RouteCache::new);
+    public MatchCache cacheOf(Account account) {
+        return caches.computeIfAbsent(account, MatchCache::new);
     }
 
     /** Forgets an account that is gone. */
@@ -80,7 +80,7 @@ public final class Router {
      *
      * @return whether the message goes on; if not, the mappings drop it, and its subject is empty
      */
-    public static boolean map(Message message, RouteCache routes) {
+    public static boolean map(Message message, MatchCache routes) {
         MappingTable mappings = routes.account().mappings();
         if (mappings == null) {
             return true;
@@ -100,8 +100,8 @@ public final class Router {
      * @param routes this thread's cache for the publisher's account
      * @return how many receivers took it
      */
-    public int publish(Message message, RouteCache routes, MessageSource source) {
-        Route route = routes.find(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
+    public int publish(Message message, MatchCache routes, MessageSource source) {
+        Receivers route = routes.find(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
         Matches<Subscription> matches = route.matches();
         if (source.isForGroupsOnly() || (source == MessageSource.SERVICE_IMPORT && route.isImported())) {
             return wide.deliver(message, matches, source, null);
@@ -126,11 +126,11 @@ public final class Router {
     }
 
     /** The same for a message that may have a trace. */
-    public int publish(Message message, RouteCache routes, MessageSource source, @Nullable Trace trace) {
+    public int publish(Message message, MatchCache routes, MessageSource source, @Nullable Trace trace) {
         if (trace == null) {
             return publish(message, routes, source);
         }
-        Route route = routes.find(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
+        Receivers route = routes.find(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
         return wide.deliver(
                 message,
                 route.matches(),
@@ -158,7 +158,7 @@ public final class Router {
     }
 
     /** Whether anybody listens to the subject. */
-    public static boolean hasInterest(byte[] subject, int offset, int length, RouteCache routes) {
+    public static boolean hasInterest(byte[] subject, int offset, int length, MatchCache routes) {
         Matches<Subscription> matches = routes.find(subject, offset, length).matches();
         return matches.groupCount() > 0 || hasPlainListener(matches);
     }
@@ -173,7 +173,7 @@ public final class Router {
     }
 
     /** Whether a member of {@code queue} listens to the subject. */
-    public static boolean hasInterest(byte[] subject, byte[] queue, RouteCache routes) {
+    public static boolean hasInterest(byte[] subject, byte[] queue, MatchCache routes) {
         Matches<Subscription> matches = routes.find(subject, 0, subject.length).matches();
         for (int g = 0; g < matches.groupCount(); g++) {
             if (Arrays.equals(matches.queue(g), queue)) {
@@ -185,7 +185,7 @@ public final class Router {
 
     /** The first plain subscription of {@code sink} that receives {@code subject}, or null. */
     public static @Nullable Subscription plainSubscription(
-            MessageSink sink, byte[] subject, int offset, int length, RouteCache routes) {
+            MessageSink sink, byte[] subject, int offset, int length, MatchCache routes) {
         Matches<Subscription> matches = routes.find(subject, offset, length).matches();
         for (int i = 0, n = matches.plainCount(); i < n; i++) {
             Subscription subscription = matches.plain(i);

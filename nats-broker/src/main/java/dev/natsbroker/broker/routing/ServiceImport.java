@@ -6,7 +6,7 @@ import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.FastBatchSubject;
 import dev.natsbroker.broker.message.HeaderEdit;
 import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.message.MessageOrigin;
+import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.subject.MappingTable;
@@ -69,7 +69,7 @@ public final class ServiceImport implements AccountBridge {
 
     @Override
     public int cross(Message request, MessageSource source, Router router, @Nullable Trace trace) {
-        Crossings crossings = router.crossings();
+        AccountHops crossings = router.crossings();
         boolean isOfOtherServer = source.kind() == ConnectionKind.ROUTE || source.kind() == ConnectionKind.GATEWAY;
         if (isOfOtherServer || !crossings.mayBegin()) {
             return 0; // the server that the requester is connected to has done it
@@ -110,15 +110,15 @@ public final class ServiceImport implements AccountBridge {
     }
 
     private int send(Message request, byte[] subject, int length, Router router, @Nullable Trace trace) {
-        Crossings crossings = router.crossings();
-        Crossings.@Nullable Crossing before = crossings.isUnderWay() ? crossings.current() : null;
+        AccountHops crossings = router.crossings();
+        AccountHops.@Nullable Crossing before = crossings.isUnderWay() ? crossings.current() : null;
         boolean isAnswered = request.hasReply() && (trace == null || !trace.isOnly());
 
         ServiceLatency.@Nullable Measurement measurement =
                 !isAnswered || latency == null ? null : latency.begin(request, info.json(request.origin(), null));
         long expected =
                 isAnswered ? responses.expect(request, importer, terms, measurement, router) : OpenRequests.NONE;
-        Crossings.Crossing crossing = crossings.begin(exporter.name());
+        AccountHops.Crossing crossing = crossings.begin(exporter.name());
         try {
             // Not the subject that a stored message is shown under: the importer chooses that, and JetStream would act
             // on it.
@@ -143,10 +143,10 @@ public final class ServiceImport implements AccountBridge {
 
     private void write(
             Message request,
-            Crossings.@Nullable Crossing before,
+            AccountHops.@Nullable Crossing before,
             long expected,
             ServiceLatency.@Nullable Measurement measurement,
-            Crossings.Crossing crossing,
+            AccountHops.Crossing crossing,
             DeliveryBatch batch) {
         OutboundMessage message = crossing.message;
         if (measurement != null && terms.isSingle()) {
@@ -159,7 +159,7 @@ public final class ServiceImport implements AccountBridge {
         }
         String first = before == null || before.firstAccount == null ? importer.name() : before.firstAccount;
         crossing.firstAccount = first;
-        MessageOrigin origin = request.origin();
+        MessageSender origin = request.origin();
         // The service acts for the account that imports it, so that is named if the requester is of another.
         boolean isPassedOn =
                 before != null || (origin != null && !origin.account().equals(importer.name()));

@@ -4,7 +4,7 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.message.MessageOrigin;
+import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.runtime.BrokerClock;
@@ -67,7 +67,7 @@ public final class ServiceLatency {
     @Nullable
     Measurement begin(Message request, String requester) {
         LatencySampling.Trigger trigger = sampling.choose(request);
-        MessageOrigin origin = request.origin();
+        MessageSender origin = request.origin();
         return trigger == null
                 ? null
                 : new Measurement(requester, origin == null ? 0 : origin.roundTripNanos(), trigger);
@@ -144,7 +144,7 @@ public final class ServiceLatency {
         /** The service has responded. */
         void answered(Message response, MessageSource source, Router router) {
             long nanos = Math.max(0, clock.nanoTime() - handedOverNanos);
-            MessageOrigin responder = response.origin();
+            MessageSender responder = response.origin();
             if (responder != null) {
                 long roundTrip = responder.roundTripNanos();
                 long service = Math.max(0, nanos - roundTrip);

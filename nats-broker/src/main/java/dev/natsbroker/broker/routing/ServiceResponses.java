@@ -2,7 +2,7 @@ package dev.natsbroker.broker.routing;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.message.MessageOrigin;
+import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.runtime.BrokerClock;
@@ -206,7 +206,7 @@ public final class ServiceResponses implements AccountBridge {
         Account requester = request.requester;
         ServiceLatency.Measurement measurement = request.measurement;
         boolean isLast = request.terms.isSingle() || response.bodyLength() == 0;
-        Crossings.Crossing crossing = router.crossings().begin(requester.name());
+        AccountHops.Crossing crossing = router.crossings().begin(requester.name());
         try {
             int length = request.replyLength;
             byte[] inbox = crossing.keepSubject(request.reply, length);
@@ -224,11 +224,11 @@ public final class ServiceResponses implements AccountBridge {
     }
 
     /** A response changes only its subject, so it is not copied. */
-    private static int publishTo(byte[] inbox, int length, Message response, RouteCache routes, Router router) {
+    private static int publishTo(byte[] inbox, int length, Message response, MatchCache routes, Router router) {
         byte[] own = response.subjectBuffer();
         int ownOffset = response.subjectOffset();
         int ownLength = response.subjectLength();
-        MessageOrigin responder = response.origin();
+        MessageSender responder = response.origin();
         response.reroute(inbox, 0, length);
         // The requester chooses the reply subject: a service there must not take the responder for its client.
         response.origin(null);

@@ -6,12 +6,12 @@ import dev.natsbroker.broker.account.StreamImport;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeferredSink;
 import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.message.DeliveryDenial;
 import dev.natsbroker.broker.message.HeaderEdit;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
-import dev.natsbroker.broker.message.Obstacle;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.Subscription;
@@ -22,7 +22,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a traced message to the receivers that {@link WideDelivery} has chosen, or only finds out whether they would take it, and tells the
+ * Gives a traced message to the receivers that {@link RemoteDelivery} has chosen, or only finds out whether they would take it, and tells the
  * trace. Owned by the thread of {@code batch}.
  *
  * @param account the account that the message is in now
@@ -33,7 +33,7 @@ record TracedDelivery(Trace trace, String account, MessageSource source, Deliver
         TracedConnection client =
                 subscription.isOfReceiver() ? subscription.sink().traced() : null;
         if (client != null) {
-            trace.delivered(client, account, subscription, Obstacle.NO_ECHO);
+            trace.delivered(client, account, subscription, DeliveryDenial.NO_ECHO);
         }
     }
 
@@ -63,20 +63,20 @@ record TracedDelivery(Trace trace, String account, MessageSource source, Deliver
         if (client == null) {
             return !trace.isOnly() && sink.deliver(message, receiver, batch);
         }
-        Obstacle obstacle = deliver(message, receiver);
+        DeliveryDenial obstacle = deliver(message, receiver);
         trace.delivered(client, owner, shown, obstacle);
         return obstacle == null;
     }
 
-    private @Nullable Obstacle deliver(Message message, Subscription receiver) {
+    private @Nullable DeliveryDenial deliver(Message message, Subscription receiver) {
         long max = receiver.deliveredMax();
         if (receiver.isClosed() || (max > 0 && receiver.delivered() >= max)) {
-            return Obstacle.SUBSCRIPTION_CLOSED;
+            return DeliveryDenial.SUBSCRIPTION_CLOSED;
         }
         if (receiver.sink().denies(message, receiver)) {
-            return Obstacle.SUBSCRIPTION_DENIES;
+            return DeliveryDenial.SUBSCRIPTION_DENIES;
         }
-        return trace.isOnly() || receiver.sink().deliver(message, receiver, batch) ? null : Obstacle.CONNECTION_CLOSED;
+        return trace.isOnly() || receiver.sink().deliver(message, receiver, batch) ? null : DeliveryDenial.CONNECTION_CLOSED;
     }
 
     /** Returns whether the other server takes the message. */
@@ -87,16 +87,16 @@ record TracedDelivery(Trace trace, String account, MessageSource source, Deliver
         TracedConnection server = Objects.requireNonNull(link.traced());
         String hop = trace.nextHop();
         Message onward = withHop(message, hop);
-        Obstacle obstacle =
-                trace.isOnly() && !server.takesTraces() ? Obstacle.WOULD_BE_DELIVERED : link.obstacleTo(onward);
+        DeliveryDenial obstacle =
+                trace.isOnly() && !server.takesTraces() ? DeliveryDenial.WOULD_BE_DELIVERED : link.obstacleTo(onward);
         if (obstacle == null && !link.forward(onward, source, queues, batch)) {
-            obstacle = Obstacle.CONNECTION_CLOSED;
+            obstacle = DeliveryDenial.CONNECTION_CLOSED;
         }
         trace.forwarded(
                 server,
                 server.kind() == ConnectionKind.LEAF ? account : "",
                 hop,
-                obstacle == null && !server.takesTraces() ? Obstacle.TRACE_ENDS : obstacle);
+                obstacle == null && !server.takesTraces() ? DeliveryDenial.TRACE_ENDS : obstacle);
         return obstacle == null;
     }
 
@@ -105,9 +105,9 @@ record TracedDelivery(Trace trace, String account, MessageSource source, Deliver
         StreamImport imported = shadow.imported();
         LinkSink link = shadow.link();
         Message there = disabled(export(message, imported));
-        Obstacle obstacle = link.obstacleTo(there);
+        DeliveryDenial obstacle = link.obstacleTo(there);
         if (obstacle == null && !trace.isOnly() && !link.forward(there, source, queues, batch)) {
-            obstacle = Obstacle.CONNECTION_CLOSED;
+            obstacle = DeliveryDenial.CONNECTION_CLOSED;
         }
         if (imported.allowsTrace()) {
             trace.forwarded(Objects.requireNonNull(link.traced()), imported.importer(), "", obstacle);

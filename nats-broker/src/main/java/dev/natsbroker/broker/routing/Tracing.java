@@ -30,13 +30,13 @@ public final class Tracing {
     }
 
     /** Whether a message that enters the account of {@code routes} asks for a trace. */
-    public static boolean isAskedFor(Message message, RouteCache routes) {
+    public static boolean isAskedFor(Message message, MatchCache routes) {
         return message.headersLength() > 0
                 && TraceHeaders.askForTrace(message, routes.account().tracing() != null);
     }
 
     /** Whether a client's message that asks for a trace gets one: the account may want a share of them only. */
-    public boolean isSampled(Message message, RouteCache routes) {
+    public boolean isSampled(Message message, MatchCache routes) {
         TraceOptions options = routes.account().tracing();
         return options == null
                 || TraceHeaders.askForTrace(message, false)
@@ -49,7 +49,7 @@ public final class Tracing {
     }
 
     /** The trace of a message that asks for one; null if a reload has just taken its destination away. */
-    public @Nullable Trace begin(Message message, RouteCache routes, TracedConnection from) {
+    public @Nullable Trace begin(Message message, MatchCache routes, TracedConnection from) {
         byte[] destination = TraceHeaders.destination(message);
         TraceOptions options = routes.account().tracing();
         if (destination == null && options != null) {
@@ -62,7 +62,7 @@ public final class Tracing {
     }
 
     /** Traces and publishes what comes by a route or gateway: the server that it was published at has checked and mapped it. */
-    public void publish(Message message, RouteCache routes, MessageSource source, TracedConnection from) {
+    public void publish(Message message, MatchCache routes, MessageSource source, TracedConnection from) {
         Trace trace = begin(message, routes, from);
         router.publish(message, routes, source, trace);
         if (trace != null) {

@@ -117,7 +117,7 @@ public final class MappingTable {
             List<Mapping> mappings = sources.values().stream()
                     .map(source -> source.build(cluster))
                     .toList();
-            return new MappingTable(mappings, new DrawSequence(random.nextLong()));
+            return new MappingTable(mappings, new SharedRandom(random.nextLong()));
         }
     }
 

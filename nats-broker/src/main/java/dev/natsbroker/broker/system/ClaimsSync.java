@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.system;
 
 import dev.natsbroker.broker.account.Account;
-import dev.natsbroker.broker.jwt.KeptAccounts;
+import dev.natsbroker.broker.jwt.StoredAccounts;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
@@ -24,7 +24,7 @@ final class ClaimsSync implements LaneReceiver {
     private static final int GATHERED_MAX = 1000;
 
     private final Account system;
-    private final KeptAccounts accounts;
+    private final StoredAccounts accounts;
     private final Supplier<List<String>> operators;
     private final SystemServices.Ways ways;
     private final ServerLog log;
@@ -35,7 +35,7 @@ final class ClaimsSync implements LaneReceiver {
     ClaimsSync(
             BrokerView view,
             Account system,
-            KeptAccounts accounts,
+            StoredAccounts accounts,
             Supplier<List<String>> operators,
             SystemServices.Ways ways,
             ServerLog log) {

@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 record Profile(byte @Nullable [] profile, String error) {
     private static final String STACKS = "goroutine";
 
-    static Answer read(Pages pages, Query query) {
+    static SystemResponse read(Pages pages, Query query) {
         String name = query.text("name");
         Page stacks = name.equals(STACKS) ? pages.render("/stacksz", query) : null;
         Profile profile = stacks == null ? new Profile(null, refusal(name)) : new Profile(stacks.body(), "");
-        return Answer.of(GoJson.tree(GoJson.compact(profile)));
+        return SystemResponse.of(GoJson.tree(GoJson.compact(profile)));
     }
 
     private static String refusal(String name) {

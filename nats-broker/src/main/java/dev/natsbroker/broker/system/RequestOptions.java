@@ -6,7 +6,7 @@ import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.json.JsonType;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.Query;
-import dev.natsbroker.broker.monitoring.ShownCluster;
+import dev.natsbroker.broker.monitoring.ReportedCluster;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,7 @@ final class RequestOptions {
         String ownDomain = options.jetStream().domain();
         return fits(serverName, view.serverName())
                 && fits(host, view.clients().settings().info().host())
-                && fits(cluster, Objects.requireNonNullElse(ShownCluster.of(view), ""))
+                && fits(cluster, Objects.requireNonNullElse(ReportedCluster.of(view), ""))
                 && tags.stream()
                         .allMatch(tag -> options.identity().tags().stream().anyMatch(tag.strip()::equalsIgnoreCase))
                 && (domain.isEmpty() || domain.equals(ownDomain));

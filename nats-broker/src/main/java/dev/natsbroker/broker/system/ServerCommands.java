@@ -32,18 +32,18 @@ final class ServerCommands {
 
     /** Follows the command of this name, or returns null if there is none. */
     @Nullable
-    Answer follow(String name, byte[] body) {
+    SystemResponse follow(String name, byte[] body) {
         return switch (name) {
             case "RELOAD" -> reload();
             case "KICK" -> kick(target(body));
             case "LDM" -> {
                 ClientConnection client = view.clients().find(target(body));
                 if (client == null) {
-                    yield Answer.refused("no such client id");
+                    yield SystemResponse.refused("no such client id");
                 }
                 yield client.requestDeparture()
-                        ? Answer.DONE
-                        : Answer.refused(
+                        ? SystemResponse.DONE
+                        : SystemResponse.refused(
                                 "client does not support Lame Duck Mode or is not ready to receive the notification");
             }
             default -> null;
@@ -54,7 +54,7 @@ final class ServerCommands {
         return GoJsonReader.read(body, GoJsonReader.Unknown.IGNORE, Target.FIELDS, new Target()).cid;
     }
 
-    private Answer kick(long id) {
+    private SystemResponse kick(long id) {
         ClientConnection client = view.clients().find(id);
         ServersView servers = view.servers();
         PeerConnection leafNode = servers == null ? null : servers.statistics().leafNode(id);
@@ -63,20 +63,20 @@ final class ServerCommands {
         } else if (leafNode != null) {
             leafNode.requestClose(CloseReason.KICKED);
         } else {
-            return Answer.refused("no such client or leafnode id");
+            return SystemResponse.refused("no such client or leafnode id");
         }
-        return Answer.DONE;
+        return SystemResponse.DONE;
     }
 
-    private Answer reload() {
+    private SystemResponse reload() {
         if (reload == null) {
-            return Answer.refused("this server was not started with a configuration file that it could read again");
+            return SystemResponse.refused("this server was not started with a configuration file that it could read again");
         }
         try {
             reload.run();
-            return Answer.DONE;
+            return SystemResponse.DONE;
         } catch (IllegalArgumentException e) {
-            return Answer.refused(String.valueOf(e.getMessage()));
+            return SystemResponse.refused(String.valueOf(e.getMessage()));
         }
     }
 }

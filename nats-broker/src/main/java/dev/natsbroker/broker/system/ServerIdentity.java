@@ -4,7 +4,7 @@ import dev.natsbroker.broker.config.IdentityOptions;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.JsonWritable;
 import dev.natsbroker.broker.monitoring.BrokerView;
-import dev.natsbroker.broker.monitoring.ShownCluster;
+import dev.natsbroker.broker.monitoring.ReportedCluster;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import tools.jackson.core.JsonGenerator;
@@ -28,7 +28,7 @@ final class ServerIdentity implements JsonWritable {
         boolean hasJetStream = view.jetStream() != null;
         json.writeStartObject();
         writeNames(json);
-        String cluster = ShownCluster.of(view);
+        String cluster = ReportedCluster.of(view);
         if (cluster != null && !cluster.isEmpty()) {
             json.writeStringProperty("cluster", cluster);
         }

@@ -10,7 +10,7 @@ import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.LostConnections;
-import dev.natsbroker.broker.monitoring.ProcessFigures;
+import dev.natsbroker.broker.monitoring.ProcessStats;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.monitoring.Traffic;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamVarz;
@@ -89,7 +89,7 @@ record Statsz(
         }
     }
 
-    static Statsz of(BrokerView view, ProcessFigures process, int activeServers) {
+    static Statsz of(BrokerView view, ProcessStats process, int activeServers) {
         ServersView servers = view.servers();
         PeerTraffic ofServers = servers == null ? PeerTraffic.NONE : servers.traffic();
         Traffic traffic = Traffic.of(view);

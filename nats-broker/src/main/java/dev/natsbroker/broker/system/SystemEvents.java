@@ -10,8 +10,8 @@ import dev.natsbroker.broker.connection.ClosedClient;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.message.MessageSink;
-import dev.natsbroker.broker.message.OriginInfo;
 import dev.natsbroker.broker.message.Publisher;
+import dev.natsbroker.broker.message.SenderInfo;
 import dev.natsbroker.broker.message.SignedUser;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.CloseReason;
@@ -46,7 +46,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
     private final Function<Account, Publisher> publishers;
     private final SystemPublisher publisher;
     private final EventWriter events;
-    private final ServerFigures figures;
+    private final ServerStats figures;
     private final Executor worker;
     private final EventInterest interest = new EventInterest(this::begin, this::tellFiguresSoon);
     /** Accounts whose connections have changed since they were last told of. Owned by the lane, as what follows. */
@@ -70,7 +70,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
             Lane lane,
             Function<Account, Publisher> publishers,
             EventWriter events,
-            ServerFigures figures,
+            ServerStats figures,
             Executor worker) {
         this.system = system;
         this.lane = lane;
@@ -101,7 +101,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
     }
 
     @Override
-    public void loggedIn(OriginInfo peer) {
+    public void loggedIn(SenderInfo peer) {
         if (interest.isPresent()) {
             lane.execute(() -> {
                 changed(peer.account());
@@ -120,7 +120,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
     }
 
     @Override
-    public void closed(OriginInfo peer, PeerTraffic traffic, CloseReason reason) {
+    public void closed(SenderInfo peer, PeerTraffic traffic, CloseReason reason) {
         boolean isTurnedAway = reason == CloseReason.AUTHENTICATION_FAILURE;
         String account = peer.account();
         if (!interest.isPresent()) {
@@ -146,7 +146,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
 
     /** Who runs the service may not be able to read the server's log, which is the only other place that says why. */
     @Override
-    public void refusedByService(OriginInfo peer, Account account, String reason) {
+    public void refusedByService(SenderInfo peer, Account account, String reason) {
         Instant stop = events.view().now();
         lane.execute(() -> new SystemPublisher(publishers.apply(account))
                 .publish(
@@ -168,7 +168,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
         return new PeerTraffic(traffic.inMessages(), traffic.inBytes(), traffic.outMessages(), traffic.outBytes());
     }
 
-    private byte[] disconnect(OriginInfo peer, String account, PeerTraffic traffic, Instant stop, String reason) {
+    private byte[] disconnect(SenderInfo peer, String account, PeerTraffic traffic, Instant stop, String reason) {
         return events.write("client_disconnect", json -> {
             writeClient(json, peer, account, stop);
             writeCount(json, "sent", traffic.inMessages(), traffic.inBytes());
@@ -184,7 +184,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
         json.writeEndObject();
     }
 
-    private static void writeClient(JsonGenerator json, OriginInfo client, String account, @Nullable Instant stop) {
+    private static void writeClient(JsonGenerator json, SenderInfo client, String account, @Nullable Instant stop) {
         json.writeObjectPropertyStart("client");
         json.writeStringProperty("start", GoJson.text(client.start()));
         json.writeStringProperty("host", client.host());
@@ -201,12 +201,12 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
             json.writeStringProperty("stop", GoJson.text(stop));
         }
         writeToken(json, client);
-        json.writeStringProperty("kind", client.type().equals(OriginInfo.LEAF_NODE) ? "Leafnode" : "Client");
+        json.writeStringProperty("kind", client.type().equals(SenderInfo.LEAF_NODE) ? "Leafnode" : "Client");
         writeIfGiven(json, "client_type", client.type());
         json.writeEndObject();
     }
 
-    private static void writeToken(JsonGenerator json, OriginInfo client) {
+    private static void writeToken(JsonGenerator json, SenderInfo client) {
         SignedUser signed = client.signed();
         if (signed != null) {
             writeIfGiven(json, "jwt", signed.jwt());

@@ -3,14 +3,14 @@ package dev.natsbroker.broker.system;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.message.HeaderLines;
 import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.message.MessageOrigin;
+import dev.natsbroker.broker.message.MessageSender;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** A request for the server, copied out of its message. Immutable. */
 final class SystemRequest {
-    /** What the subjects of requests begin with, but for {@link SubscriberSurveys#OF_CLIENTS} and {@link #OLD_CLAIMS_UPDATE}. */
+    /** What the subjects of requests begin with, but for {@link SubscriberQueries#OF_CLIENTS} and {@link #OLD_CLAIMS_UPDATE}. */
     static final String PREFIX = "$SYS.REQ.";
 
     /** Where account servers of the time before {@link #PREFIX} send the token of an account. */
@@ -25,7 +25,7 @@ final class SystemRequest {
     private final byte[] reply;
     private final byte[] body;
     private final @Nullable String acceptedEncoding;
-    private final @Nullable MessageOrigin origin;
+    private final @Nullable MessageSender origin;
 
     SystemRequest(Account account, Message message) {
         byte[] bytes = message.buffer();
@@ -80,7 +80,7 @@ final class SystemRequest {
 
     /** Who asks; null if that is not known. */
     @Nullable
-    MessageOrigin origin() {
+    MessageSender origin() {
         return origin;
     }
 

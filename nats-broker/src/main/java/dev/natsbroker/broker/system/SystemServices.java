@@ -5,14 +5,14 @@ import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.cluster.leaf.LeafWatcher;
 import dev.natsbroker.broker.config.ResolverOptions;
 import dev.natsbroker.broker.jwt.AccountRegistry;
-import dev.natsbroker.broker.jwt.KeptAccounts;
+import dev.natsbroker.broker.jwt.StoredAccounts;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.LaneIntake;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.Pages;
-import dev.natsbroker.broker.monitoring.ProcessFigures;
+import dev.natsbroker.broker.monitoring.ProcessStats;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ public final class SystemServices {
 
     /** The server that is asked for subscribers asks the others itself. */
     private static final List<byte[]> LOCAL_OF_SYSTEM =
-            List.of(USER_INFO.get(0), SubscriberSurveys.OF_CLIENTS.getBytes(StandardCharsets.UTF_8));
+            List.of(USER_INFO.get(0), SubscriberQueries.OF_CLIENTS.getBytes(StandardCharsets.UTF_8));
 
     private static final List<String> OF_SERVERS = List.of(
             "IDZ",
@@ -76,13 +76,13 @@ public final class SystemServices {
     private final BrokerView view;
     private final Ways ways;
     private final ServerLog log;
-    private final SystemAnswers answers;
+    private final SystemResponder answers;
     private final TraceReporter traces;
     private final KnownServers servers;
     private final Administration administration;
     private final List<String> aboutClaims;
     private final @Nullable SystemEvents events;
-    private final @Nullable SubscriberSurveys subscribers;
+    private final @Nullable SubscriberQueries subscribers;
     private final Map<Account, ServedAccount> served = new IdentityHashMap<>();
 
     /**
@@ -98,7 +98,7 @@ public final class SystemServices {
             ServerLog log,
             Supplier<Pages> pages,
             Supplier<String> ids,
-            ProcessFigures process,
+            ProcessStats process,
             Administration administration) {
         this.view = view;
         this.ways = ways;
@@ -108,10 +108,10 @@ public final class SystemServices {
         this.traces = new TraceReporter(view, server, ways, log);
         EventWriter writer = new EventWriter(view, server, ids);
         this.servers = new KnownServers(view, ways.lane());
-        ServerFigures figures = new ServerFigures(view, writer, pages, servers, process);
+        ServerStats figures = new ServerStats(view, writer, pages, servers, process);
         AccountRegistry accounts = administration.accounts();
         this.aboutClaims = accounts == null ? List.of() : accounts.requests();
-        this.answers = new SystemAnswers(
+        this.answers = new SystemResponder(
                 view,
                 server,
                 figures,
@@ -124,7 +124,7 @@ public final class SystemServices {
         this.events = system == null
                 ? null
                 : new SystemEvents(system, ways.lane(), ways.publishers(), writer, figures, ways.worker());
-        this.subscribers = system == null ? null : new SubscriberSurveys(view, system, ways);
+        this.subscribers = system == null ? null : new SubscriberQueries(view, system, ways);
     }
 
     /** Begins to answer, and to tell what happens. */
@@ -148,7 +148,7 @@ public final class SystemServices {
         if (system != null
                 && resolver != null
                 && view.options().hasOtherServers()
-                && administration.accounts() instanceof KeptAccounts kept) {
+                && administration.accounts() instanceof StoredAccounts kept) {
             new ClaimsSync(view, system, kept, administration.operators(), ways, log).start(resolver.interval());
         }
     }
@@ -197,7 +197,7 @@ public final class SystemServices {
 
     private List<byte[]> subjectsOfSystem() {
         List<byte[]> subjects = new ArrayList<>(subjectsOf(requestsOfSystem()));
-        subjects.add(SubscriberSurveys.OF_SERVERS.getBytes(StandardCharsets.UTF_8));
+        subjects.add(SubscriberQueries.OF_SERVERS.getBytes(StandardCharsets.UTF_8));
         if (!aboutClaims.isEmpty()) {
             subjects.add(SystemRequest.OLD_CLAIMS_UPDATE.getBytes(StandardCharsets.UTF_8));
         }
@@ -228,7 +228,7 @@ public final class SystemServices {
 
     /** Works on a request. Called on the lane. */
     void begin(ServedAccount sender, SystemRequest request) {
-        if (subscribers != null && SubscriberSurveys.isFor(request)) {
+        if (subscribers != null && SubscriberQueries.isFor(request)) {
             subscribers.answer(request, payloads -> sender.finish(request, Encoding.NONE.headers(), payloads));
             return;
         }
@@ -257,7 +257,7 @@ public final class SystemServices {
         } catch (RuntimeException | Error e) {
             log.error("Request " + request + " failed: " + e);
             return List.of(
-                    Answer.refused("internal error, see the log of the server").encode(answers.server()));
+                    SystemResponse.refused("internal error, see the log of the server").encode(answers.server()));
         }
     }
 }

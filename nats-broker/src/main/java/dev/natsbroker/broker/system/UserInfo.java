@@ -4,7 +4,7 @@ import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.config.ResponseOptions;
 import dev.natsbroker.broker.config.SubjectRules;
 import dev.natsbroker.broker.json.GoJson;
-import dev.natsbroker.broker.message.OriginInfo;
+import dev.natsbroker.broker.message.SenderInfo;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ import tools.jackson.core.JsonGenerator;
  * @param permissions null without restrictions
  * @param leftNanos how long the client may stay; 0 for ever
  */
-record UserInfo(OriginInfo client, @Nullable Permissions permissions, long leftNanos) {
+record UserInfo(SenderInfo client, @Nullable Permissions permissions, long leftNanos) {
     /** The whole answer of {@code server}. */
     byte[] encode(ServerIdentity server) {
         return GoJson.streamed(json -> {

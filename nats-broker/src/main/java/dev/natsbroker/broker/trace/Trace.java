@@ -4,8 +4,8 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.JsonWritable;
 import dev.natsbroker.broker.message.ConnectionKind;
+import dev.natsbroker.broker.message.DeliveryDenial;
 import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.message.Obstacle;
 import dev.natsbroker.broker.message.StreamOutcome;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.message.TracedConnection;
@@ -113,7 +113,7 @@ public final class Trace {
     }
 
     /** The message leaves for a client of the account {@code owner}, unless there is an obstacle. */
-    public void delivered(TracedConnection to, String owner, Subscription subscription, @Nullable Obstacle obstacle) {
+    public void delivered(TracedConnection to, String owner, Subscription subscription, @Nullable DeliveryDenial obstacle) {
         byte[] queue = subscription.queue();
         egress(to, owner, "")
                 .with("sub", text(subscription.subject()))
@@ -128,7 +128,7 @@ public final class Trace {
     }
 
     /** The message leaves for a server, unless there is an obstacle; {@code way} is empty if the trace ends here. */
-    public void forwarded(TracedConnection to, String owner, String way, @Nullable Obstacle obstacle) {
+    public void forwarded(TracedConnection to, String owner, String way, @Nullable DeliveryDenial obstacle) {
         egress(to, owner, way).withIfGiven("error", obstacle == null ? null : obstacle.text());
     }
 

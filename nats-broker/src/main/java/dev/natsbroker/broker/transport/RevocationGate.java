@@ -50,7 +50,7 @@ final class RevocationGate extends ChannelInboundHandlerAdapter {
             return;
         }
         settled = true;
-        channel.pipeline().addAfter(channel.name(), "tls-end", TlsEnd.INSTANCE);
+        channel.pipeline().addAfter(channel.name(), "tls-end", TlsCloseHandler.INSTANCE);
         channel.channel().config().setAutoRead(true); // before the client may turn it off
         client.tlsEstablished(info);
         for (Object next = held.poll(); next != null; next = held.poll()) {

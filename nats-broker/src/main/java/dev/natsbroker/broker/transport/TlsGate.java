@@ -224,7 +224,7 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
                 handshakeFirst);
         RevocationCheck revocation = setup.revocation();
         if (revocation == null) {
-            channel.pipeline().replace(this, "tls-end", TlsEnd.INSTANCE);
+            channel.pipeline().replace(this, "tls-end", TlsCloseHandler.INSTANCE);
             client.tlsEstablished(info);
         } else {
             channel.pipeline().replace(this, "revocation-gate", new RevocationGate(revocation, client, info));

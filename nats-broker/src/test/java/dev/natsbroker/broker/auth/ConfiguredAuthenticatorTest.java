@@ -143,7 +143,7 @@ class ConfiguredAuthenticatorTest {
             assertThat(authenticator.isExpensive(nkey(key.publicKey(), url))).isTrue();
             UserIdentity identity = accepted(authenticator, nkey(key.publicKey(), url));
             assertThat(identity.name()).isEqualTo(key.publicKey());
-            assertThat(identity.proof()).isEqualTo(new Proof.Signature(key.publicKey()));
+            assertThat(identity.proof()).isEqualTo(new LoginProof.Signature(key.publicKey()));
             assertThat(identity.logName()).isEqualTo("Nkey \"" + key.publicKey() + "\"");
             assertThat(accepted(authenticator, nkey(key.publicKey(), standard)).name())
                     .isEqualTo(key.publicKey());

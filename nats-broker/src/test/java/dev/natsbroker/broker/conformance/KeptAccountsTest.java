@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.config.ResolverOptions;
 import dev.natsbroker.broker.disk.Disk;
-import dev.natsbroker.broker.jwt.KeptAccounts;
+import dev.natsbroker.broker.jwt.StoredAccounts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,8 +26,8 @@ class KeptAccountsTest {
 
     private boolean isRefused;
 
-    private KeptAccounts registry() {
-        return new KeptAccounts(
+    private StoredAccounts registry() {
+        return new StoredAccounts(
                 Disk.system(), new ResolverOptions(folder.resolve("jwt"), true, false), 0, Map::of, () -> {
                     if (isRefused) {
                         throw new IllegalArgumentException("cannot work with that");
@@ -38,7 +38,7 @@ class KeptAccountsTest {
     @Test
     void shouldTakeBackWhatTheServerCannotWorkWith() {
         // given
-        KeptAccounts registry = registry();
+        StoredAccounts registry = registry();
         String first = Tokens.account(OPERATOR, ACCOUNT, "", "");
         registry.update(null, first);
         isRefused = true;
@@ -57,7 +57,7 @@ class KeptAccountsTest {
     @Test
     void shouldDeleteNoOtherFiles() throws IOException {
         Path other = Files.writeString(folder.resolve("other.jwt"), "x");
-        KeptAccounts registry = registry();
+        StoredAccounts registry = registry();
         registry.update(null, Tokens.account(OPERATOR, ACCOUNT, "", ""));
 
         registry.delete(List.of("../other"));

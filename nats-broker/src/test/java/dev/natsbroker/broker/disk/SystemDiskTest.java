@@ -106,7 +106,7 @@ class SystemDiskTest {
     void shouldNotTakeABrokenDiskForAFullOne(@TempDir Path directory) {
         IOException broken = new IOException("Eingabe-/\u00DCbertragungsfehler");
 
-        assertThat(NoRoom.isCauseOf(broken, directory.resolve("file"))).isFalse();
-        assertThat(NoRoom.tells("Disk quota exceeded")).isTrue();
+        assertThat(DiskFullCheck.isCauseOf(broken, directory.resolve("file"))).isFalse();
+        assertThat(DiskFullCheck.tells("Disk quota exceeded")).isTrue();
     }
 }

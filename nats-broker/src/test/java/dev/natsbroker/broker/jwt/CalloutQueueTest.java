@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jwt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.auth.AuthResult;
-import dev.natsbroker.broker.auth.Proof;
+import dev.natsbroker.broker.auth.LoginProof;
 import dev.natsbroker.broker.runtime.ManualClock;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -29,7 +29,7 @@ class CalloutQueueTest {
 
     private CompletableFuture<AuthResult> add(String login, String request) {
         return queue.add(
-                        new Proof.Callout(login, null),
+                        new LoginProof.Callout(login, null),
                         () -> sent.computeIfAbsent(request, name -> new CompletableFuture<>()))
                 .toCompletableFuture();
     }

@@ -46,10 +46,10 @@ public abstract class GroupOfLogs<M extends LogOwner> implements AutoCloseable {
     }
 
     /** Commits {@code block}, more than once if a leader is deposed meanwhile. */
-    public LogMark commit(String block) {
-        AtomicReference<LogMark> mark = new AtomicReference<>();
+    public LogPosition commit(String block) {
+        AtomicReference<LogPosition> mark = new AtomicReference<>();
         await("a confirmation", () -> {
-            CompletableFuture<LogMark> outcome = leader().propose(block);
+            CompletableFuture<LogPosition> outcome = leader().propose(block);
             await("an outcome", outcome::isDone);
             mark.set(outcome.join());
             return mark.get() != null;

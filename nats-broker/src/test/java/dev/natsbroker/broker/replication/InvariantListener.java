@@ -13,12 +13,12 @@ final class InvariantListener implements ReplicatedLog.Listener {
     private final ReplicatedLog.Listener owner;
     private final CompletableFuture<ReplicatedLog> log = new CompletableFuture<>();
     private final AtomicBoolean isReading = new AtomicBoolean();
-    private volatile LogMark read;
+    private volatile LogPosition read;
     private volatile long committed = -1;
     private volatile boolean isIgnored;
     private boolean leads;
 
-    InvariantListener(String server, RaftInvariants invariants, LogMark checkpoint, ReplicatedLog.Listener owner) {
+    InvariantListener(String server, RaftInvariants invariants, LogPosition checkpoint, ReplicatedLog.Listener owner) {
         this.server = server;
         this.invariants = invariants;
         this.read = checkpoint;
@@ -52,7 +52,7 @@ final class InvariantListener implements ReplicatedLog.Listener {
     }
 
     @Override
-    public void confirmed(LogMark mark) {
+    public void confirmed(LogPosition mark) {
         invariants.require(leads, server + " confirms " + mark + " and does not lead");
         if (!isIgnored) {
             invariants.confirmed(server, mark);
@@ -83,7 +83,7 @@ final class InvariantListener implements ReplicatedLog.Listener {
     /** A read that fails or ends early is repeated after the next event. */
     private void readOn() {
         if (read.index() < committed && isReading.compareAndSet(false, true)) {
-            LogMark after = read;
+            LogPosition after = read;
             log.thenCompose(opened -> opened.read(after, PIECE_BYTES)).whenComplete((piece, failure) -> {
                 boolean hasRead = failure == null && !isIgnored && !piece.end().equals(after);
                 if (hasRead) {

@@ -12,10 +12,10 @@ import java.util.function.Function;
 /** A server of a {@link GroupOfLogs}: the owner of a replica, which notes its events. */
 public class LogOwner implements ReplicatedLog.Listener {
 
-    private record Term(long number, Queue<CompletableFuture<LogMark>> unconfirmed) {}
+    private record Term(long number, Queue<CompletableFuture<LogPosition>> unconfirmed) {}
 
     public final String name;
-    public LogMark checkpoint = LogMark.START;
+    public LogPosition checkpoint = LogPosition.START;
     public volatile ReplicatedLog log;
     public volatile long neededCheckpoint = -1;
     private volatile Term led;
@@ -48,7 +48,7 @@ public class LogOwner implements ReplicatedLog.Listener {
     }
 
     public boolean hasCommitted(long index) {
-        return log.read(new LogMark(0, index - 1), 1)
+        return log.read(new LogPosition(0, index - 1), 1)
                 .handle((piece, failure) -> failure == null && piece.end().index() >= index)
                 .join();
     }
@@ -58,8 +58,8 @@ public class LogOwner implements ReplicatedLog.Listener {
     }
 
     /** Completes with the block's mark, or with null if this server does not lead until then. */
-    public CompletableFuture<LogMark> propose(String block) {
-        CompletableFuture<LogMark> outcome = new CompletableFuture<>();
+    public CompletableFuture<LogPosition> propose(String block) {
+        CompletableFuture<LogPosition> outcome = new CompletableFuture<>();
         Term term = led;
         if (term != null) {
             term.unconfirmed().add(outcome);
@@ -82,7 +82,7 @@ public class LogOwner implements ReplicatedLog.Listener {
         return all;
     }
 
-    public void checkpoint(LogMark mark) {
+    public void checkpoint(LogPosition mark) {
         checkpoint = mark;
         log.checkpointed(mark);
     }
@@ -96,7 +96,7 @@ public class LogOwner implements ReplicatedLog.Listener {
     }
 
     @Override
-    public void confirmed(LogMark mark) {
+    public void confirmed(LogPosition mark) {
         led.unconfirmed().remove().complete(mark);
     }
 

@@ -12,7 +12,7 @@ public final class RaftInvariants {
 
     private final Map<Long, String> leaders = new ConcurrentHashMap<>();
     private final Map<Long, Long> termsByIndex = new ConcurrentHashMap<>();
-    private final Map<Long, Integer> blockCountsByIndex = new ConcurrentHashMap<>(Map.of(LogMark.START.index(), 0));
+    private final Map<Long, Integer> blockCountsByIndex = new ConcurrentHashMap<>(Map.of(LogPosition.START.index(), 0));
     private final Map<Integer, ByteBuffer> blocks = new ConcurrentHashMap<>();
     private final Map<Long, Long> confirmedByTerm = new ConcurrentHashMap<>();
     private final Queue<String> violations = new ConcurrentLinkedQueue<>();
@@ -32,14 +32,14 @@ public final class RaftInvariants {
                 server + " begins term " + term + " at " + index + ", but term " + before + " has " + confirmed));
     }
 
-    void confirmed(String server, LogMark mark) {
+    void confirmed(String server, LogPosition mark) {
         require(server.equals(leaders.get(mark.term())), server + " confirms " + mark + " of another leader");
         confirmedByTerm.merge(mark.term(), mark.index(), Math::max);
         requireSameTerm(server, mark);
     }
 
     /** All replicas read the same blocks at the same places. */
-    void read(String server, LogMark after, CommittedBlocks piece) {
+    void read(String server, LogPosition after, CommittedBlocks piece) {
         requireSameTerm(server, piece.end());
         Integer before = blockCountsByIndex.get(after.index());
         if (before == null) {
@@ -56,7 +56,7 @@ public final class RaftInvariants {
                 server + " has " + count + " blocks up to " + piece.end() + ", not " + known);
     }
 
-    private void requireSameTerm(String server, LogMark mark) {
+    private void requireSameTerm(String server, LogPosition mark) {
         long term = termsByIndex.computeIfAbsent(mark.index(), index -> mark.term());
         require(term == mark.term(), server + " has " + mark + " committed, another replica term " + term);
     }

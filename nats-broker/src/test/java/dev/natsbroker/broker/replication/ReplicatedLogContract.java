@@ -156,11 +156,11 @@ public abstract class ReplicatedLogContract<M extends LogOwner, G extends GroupO
         group.await("the voters", () -> group.leader().log.status().voters().equals(Set.of(names)));
     }
 
-    protected static boolean forgetsAfter(LogOwner member, LogMark mark) {
+    protected static boolean forgetsAfter(LogOwner member, LogPosition mark) {
         member.checkpoint(mark);
         return member.log
-                .read(LogMark.START, 1)
-                .handle((piece, failure) -> failure instanceof ForgottenException)
+                .read(LogPosition.START, 1)
+                .handle((piece, failure) -> failure instanceof CompactedException)
                 .join();
     }
 
@@ -170,7 +170,7 @@ public abstract class ReplicatedLogContract<M extends LogOwner, G extends GroupO
         M late = group.member(2);
         late.log.close();
         IntStream.range(0, 10).forEach(i -> group.commit("x".repeat(500_000)));
-        LogMark mark = group.commit("checkpoint");
+        LogPosition mark = group.commit("checkpoint");
         for (M member : group.members.subList(0, 2)) {
             group.await("forgetting", () -> forgetsAfter(member, mark));
         }
@@ -207,7 +207,7 @@ public abstract class ReplicatedLogContract<M extends LogOwner, G extends GroupO
         List<String> confirmed = new ArrayList<>();
         for (int round = 0; round < 6; round++) {
             M leader = group.leader();
-            Map<String, CompletableFuture<LogMark>> outcomes = new LinkedHashMap<>();
+            Map<String, CompletableFuture<LogPosition>> outcomes = new LinkedHashMap<>();
             for (int i = 0; i < 10; i++) {
                 if (i == 5) {
                     leader.log.handOver("s" + round % 3);

@@ -50,7 +50,7 @@ class RouterTest {
 
     private final Account account = new Account("A", false);
     private final Router router = new Router(new DeliveryBatch(0, () -> {}), new Random(20_260_729));
-    private final RouteCache routes = router.cacheOf(account);
+    private final MatchCache routes = router.cacheOf(account);
     private final Sink sink = new Sink();
 
     @Test

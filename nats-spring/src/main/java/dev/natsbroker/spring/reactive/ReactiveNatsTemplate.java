@@ -61,7 +61,7 @@ public final class ReactiveNatsTemplate implements ReactiveNatsOperations {
     @Override
     public Flux<Message> receive(String subject, @Nullable String queueGroup) {
         return PushedFlux.create(
-                sink -> sink.onDispose(new CoreSubscription(connections.getConnection(), subject, queueGroup, sink)),
+                sink -> sink.onDispose(new FluxSubscription(connections.getConnection(), subject, queueGroup, sink)),
                 buffer,
                 "subject '" + subject + "'",
                 threads);

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.replication.log;
 
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import java.nio.ByteBuffer;
 
 /**
@@ -23,7 +23,7 @@ public record Entry(long term, long index, int tag, ByteBuffer data) {
     }
 
     /** Its place. */
-    public LogMark mark() {
-        return new LogMark(term, index);
+    public LogPosition mark() {
+        return new LogPosition(term, index);
     }
 }

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.replication.log;
 import static java.util.Objects.requireNonNull;
 
 import dev.natsbroker.broker.disk.Disk;
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -22,8 +22,8 @@ public record LogDirectory(Disk disk, Path path, String owner, int segmentBytes)
 
     /** Whether there is a log, be it sound or not. */
     public boolean hasLog() throws IOException {
-        return disk.exists(path.resolve(MemberNote.FILE))
-                || !Segment.list(disk, path).isEmpty();
+        return disk.exists(path.resolve(MemberFile.FILE))
+                || !LogSegment.list(disk, path).isEmpty();
     }
 
     /** Where {@link #setAside} puts the files. */
@@ -35,11 +35,11 @@ public record LogDirectory(Disk disk, Path path, String owner, int segmentBytes)
     public void create(String incarnation) throws IOException {
         createDurably(path.toAbsolutePath());
         try (SyncedMark synced = new SyncedMark(disk, path)) {
-            synced.write(LogMark.START.index());
+            synced.write(LogPosition.START.index());
             synced.force();
         }
         Generations.create(disk, path); // which also syncs the directory
-        new MemberNote(owner, incarnation, new Vote(0, ""), Base.START).write(disk, path);
+        new MemberFile(owner, incarnation, new Vote(0, ""), LogBase.START).write(disk, path);
     }
 
     private void createDurably(Path directory) throws IOException {
@@ -73,14 +73,14 @@ public record LogDirectory(Disk disk, Path path, String owner, int segmentBytes)
      * @throws DamagedLogException if the files do not hold what was synced
      */
     public LogStore open(long indexMax) throws IOException {
-        MemberNote note = MemberNote.read(disk, path);
+        MemberFile note = MemberFile.read(disk, path);
         if (!note.owner().equals(owner)) {
             throw new DamagedLogException("the log in " + path + " is that of " + note.owner() + ", not of " + owner);
         }
         LogScan scan = new LogScan(disk, path, note.base());
         scan.run(indexMax);
         Generations generations = Generations.open(disk, path);
-        Segments segments = new Segments(disk, path, segmentBytes, scan.segments());
+        LogSegments segments = new LogSegments(disk, path, segmentBytes, scan.segments());
         try {
             segments.continueAt(scan.outline().last().index() + 1);
             return new LogStore(this, note, scan.outline(), segments, new SyncedMark(disk, path), generations);

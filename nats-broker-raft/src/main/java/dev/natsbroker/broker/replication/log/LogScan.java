@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 final class LogScan {
     private final Disk disk;
     private final Path directory;
-    private final ByteBuffer window = ByteBuffer.allocate(Entry.BYTES_MAX + Segment.HEAD_BYTES);
-    private final List<Segment> segments = new ArrayList<>();
-    private Outline outline;
+    private final ByteBuffer window = ByteBuffer.allocate(Entry.BYTES_MAX + LogSegment.HEAD_BYTES);
+    private final List<LogSegment> segments = new ArrayList<>();
+    private LogIndex outline;
 
-    LogScan(Disk disk, Path directory, Base base) {
+    LogScan(Disk disk, Path directory, LogBase base) {
         this.disk = disk;
         this.directory = directory;
-        this.outline = Outline.of(base);
+        this.outline = LogIndex.of(base);
     }
 
     /** Reads up to the first flaw or {@code indexMax}; fails if less is there than was synced. */
@@ -28,7 +28,7 @@ final class LogScan {
         long synced = SyncedMark.read(disk, directory);
         findSegments();
         for (int i = 0; i < segments.size(); i++) {
-            Segment segment = segments.get(i);
+            LogSegment segment = segments.get(i);
             requireEntriesUpTo(segment.first() - 1);
             read(segment, i + 1 < segments.size() ? segments.get(i + 1).first() - 1 : indexMax);
         }
@@ -38,21 +38,21 @@ final class LogScan {
         }
     }
 
-    Outline outline() {
+    LogIndex outline() {
         return outline;
     }
 
-    List<Segment> segments() {
+    List<LogSegment> segments() {
         return segments;
     }
 
     private void findSegments() throws IOException {
         for (Path path : disk.list(directory)) {
-            if (path.toString().endsWith(Segments.SPARE)) {
+            if (path.toString().endsWith(LogSegments.SPARE)) {
                 disk.delete(path);
             }
         }
-        for (Segment segment : Segment.list(disk, directory)) {
+        for (LogSegment segment : LogSegment.list(disk, directory)) {
             if (segment.first() > outline.base().index()) {
                 segments.add(segment);
             } else {
@@ -68,7 +68,7 @@ final class LogScan {
         }
     }
 
-    private void read(Segment segment, long indexMax) throws IOException {
+    private void read(LogSegment segment, long indexMax) throws IOException {
         try (DiskFile file = disk.openExisting(segment.path())) {
             window.limit(0);
             while (segment.next() <= indexMax) {
@@ -82,7 +82,7 @@ final class LogScan {
         }
     }
 
-    private @Nullable Entry next(Segment segment, DiskFile file) throws IOException {
+    private @Nullable Entry next(LogSegment segment, DiskFile file) throws IOException {
         Entry entry = segment.parse(window, segment.next());
         if (entry != null) {
             return entry;
@@ -92,7 +92,7 @@ final class LogScan {
     }
 
     /** What a killed process has left in the page cache counts as durable from now on. */
-    private void settle(Segment last) throws IOException {
+    private void settle(LogSegment last) throws IOException {
         try (DiskFile file = disk.openExisting(last.path())) {
             file.truncate(last.bytes());
             file.force();

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.replication.log;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.natsbroker.broker.replication.ForgottenException;
+import dev.natsbroker.broker.replication.CompactedException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -23,26 +23,26 @@ public final class LogStore implements AutoCloseable {
     }
 
     private final LogDirectory directory;
-    private final Segments segments;
+    private final LogSegments segments;
     private final SyncedMark synced;
     private final Generations generations;
     private final RecentEntries recent;
-    private final AtomicReference<Outline> outline;
+    private final AtomicReference<LogIndex> outline;
 
     /** For the note, the generations and the beginning of the log; taken before {@link #endLock}. */
     private final ReentrantLock noteLock = new ReentrantLock();
 
     private final ReentrantLock endLock = new ReentrantLock();
-    private volatile MemberNote note;
+    private volatile MemberFile note;
     private volatile long durable;
     private volatile long released = -1;
     private volatile @Nullable IOException refusal;
 
     LogStore(
             LogDirectory directory,
-            MemberNote note,
-            Outline found,
-            Segments segments,
+            MemberFile note,
+            LogIndex found,
+            LogSegments segments,
             SyncedMark synced,
             Generations generations) {
         this.directory = directory;
@@ -61,7 +61,7 @@ public final class LogStore implements AutoCloseable {
     }
 
     /** What the log holds now. */
-    public Outline outline() {
+    public LogIndex outline() {
         return requireNonNull(outline.get());
     }
 
@@ -145,7 +145,7 @@ public final class LogStore implements AutoCloseable {
     /**
      * The entry {@code from}, and perhaps more up to {@code to} and about {@code bytesMax}.
      *
-     * @throws ForgottenException if the log begins later
+     * @throws CompactedException if the log begins later
      */
     public List<Entry> read(long from, long to, int bytesMax) throws IOException {
         List<Entry> entries = recent(from, to, bytesMax);
@@ -154,7 +154,7 @@ public final class LogStore implements AutoCloseable {
         } catch (IOException e) {
             long base = outline().base().index();
             if (from <= base) {
-                throw new ForgottenException(base);
+                throw new CompactedException(base);
             }
             throw e;
         }
@@ -172,13 +172,13 @@ public final class LogStore implements AutoCloseable {
     }
 
     /** Drops all entries, and goes on after a base that the log does not lead through. */
-    public void restartAfter(Base base) throws IOException {
+    public void restartAfter(LogBase base) throws IOException {
         changeBothEnds(() -> {
             if (outline().last().index() >= base.index()) {
                 truncate(base.index()); // or a crash could leave them after the new base
             }
             write(note.with(base));
-            outline.set(Outline.of(base));
+            outline.set(LogIndex.of(base));
             continueAfter(base.index());
             segments.forget(base.index());
         });
@@ -197,7 +197,7 @@ public final class LogStore implements AutoCloseable {
         change(noteLock, () -> {
             long last = segments.dispensable(index, tailBytes);
             if (last > outline().base().index()) {
-                Base base = outline().baseAt(last);
+                LogBase base = outline().baseAt(last);
                 write(note.with(base));
                 outline.updateAndGet(before -> before.after(base));
                 segments.forget(last);
@@ -205,7 +205,7 @@ public final class LogStore implements AutoCloseable {
         });
     }
 
-    private void write(MemberNote changed) throws IOException {
+    private void write(MemberFile changed) throws IOException {
         changed.write(directory.disk(), directory.path());
         note = changed;
     }

@@ -36,7 +36,7 @@ final class RecentEntries {
                 break;
             }
             entries.add(entry);
-            taken += entry.length() + Segment.HEAD_BYTES;
+            taken += entry.length() + LogSegment.HEAD_BYTES;
         }
         return entries;
     }

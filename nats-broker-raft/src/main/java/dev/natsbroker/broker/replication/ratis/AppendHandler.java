@@ -1,10 +1,10 @@
 package dev.natsbroker.broker.replication.ratis;
 
-import dev.natsbroker.broker.replication.LogMark;
-import dev.natsbroker.broker.replication.log.Base;
+import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.log.DamagedLogException;
+import dev.natsbroker.broker.replication.log.LogBase;
+import dev.natsbroker.broker.replication.log.LogIndex;
 import dev.natsbroker.broker.replication.log.LogStore;
-import dev.natsbroker.broker.replication.log.Outline;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -16,9 +16,9 @@ final class AppendHandler {
     private final GroupContext group;
     private final RatisServer ratis;
     private final LogStore store;
-    private final Wire wire;
+    private final PacketSender wire;
     private final GroupProgress progress;
-    private final Consumer<Base> restart;
+    private final Consumer<LogBase> restart;
     private long neededCheckpoint = -1;
 
     /** @param restart starts the replica again with a log that goes on after the base */
@@ -26,9 +26,9 @@ final class AppendHandler {
             GroupContext group,
             RatisServer ratis,
             LogStore store,
-            Wire wire,
+            PacketSender wire,
             GroupProgress progress,
-            Consumer<Base> restart) {
+            Consumer<LogBase> restart) {
         this.group = group;
         this.ratis = ratis;
         this.store = store;
@@ -38,14 +38,14 @@ final class AppendHandler {
     }
 
     /** Whether {@code request} makes Ratis write no vote, drop no entry and end no election, all of which block. */
-    boolean isQuick(Append request) {
+    boolean isQuick(AppendEntries request) {
         return request.term() == ratis.info().getCurrentTerm()
                 && ratis.info().isFollower()
                 && request.previous().equals(store.outline().last());
     }
 
     /** @return fails if Ratis rejects the request without a reply */
-    CompletableFuture<Void> append(RaftPeerId leader, Append request) throws IOException {
+    CompletableFuture<Void> append(RaftPeerId leader, AppendEntries request) throws IOException {
         if (request.term() >= ratis.info().getCurrentTerm()) {
             requireKept(request.acknowledged());
             progress.heard(request);
@@ -54,14 +54,14 @@ final class AppendHandler {
         long committed = group.events.committed(); // later it might be that of a later leader's log
         return ratis.appendEntries(request.toProto(wire.address(leader, wire.self())))
                 .thenAccept(reply -> {
-                    Appended answer = Appended.of(
+                    AppendReply answer = AppendReply.of(
                             request, reply, committed, group.checkpoint().index());
                     wire.send(Packet.Kind.APPENDED, leader, answer.toBytes());
                 });
     }
 
-    private void requireKept(LogMark acknowledged) throws DamagedLogException {
-        Outline log = store.outline();
+    private void requireKept(LogPosition acknowledged) throws DamagedLogException {
+        LogIndex log = store.outline();
         if (acknowledged.index() > log.base().index() && !log.contains(acknowledged)) {
             throw new DamagedLogException("the log in " + group.membership.directory() + " lacks entry "
                     + acknowledged.index() + ", which this server has acknowledged, as an old copy of the disk would");
@@ -69,7 +69,7 @@ final class AppendHandler {
     }
 
     /** The leader has forgotten the entries up to {@code base}. The owner's checkpoints take the place of Raft's snapshots. */
-    void continueAfter(RaftPeerId leader, Base base) {
+    void continueAfter(RaftPeerId leader, LogBase base) {
         boolean isStale =
                 base.index() <= group.events.committed() || store.outline().contains(base.mark());
         if (isStale || !leader.equals(ratis.info().getLeaderId())) {

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.replication.ratis;
 
 import dev.natsbroker.broker.replication.CommittedBlocks;
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.ReplicatedLog;
 import dev.natsbroker.broker.replication.log.Entry;
 import java.io.IOException;
@@ -39,7 +39,7 @@ final class Blocks {
     }
 
     /** See {@link ReplicatedLog#read}; null if {@code source} does not have the entries at hand. */
-    static @Nullable CommittedBlocks read(Source source, LogMark after, long committed, int bytesMax)
+    static @Nullable CommittedBlocks read(Source source, LogPosition after, long committed, int bytesMax)
             throws IOException {
         Joiner joiner = new Joiner(after);
         long next = after.index() + 1;
@@ -57,10 +57,10 @@ final class Blocks {
     private static final class Joiner {
         final List<ByteBuffer> blocks = new ArrayList<>();
         final List<Entry> parts = new ArrayList<>();
-        LogMark end;
+        LogPosition end;
         long bytes;
 
-        Joiner(LogMark start) {
+        Joiner(LogPosition start) {
             this.end = start;
         }
 

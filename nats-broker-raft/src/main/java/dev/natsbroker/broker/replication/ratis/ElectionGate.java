@@ -7,7 +7,7 @@ package dev.natsbroker.broker.replication.ratis;
 final class ElectionGate {
 
     private final GroupContext group;
-    private final OldCopyGuard oldCopies;
+    private final RollbackDetector oldCopies;
     private final GroupProgress progress;
     private final Syncer syncer;
     private final long leaseEndNanos;
@@ -16,7 +16,7 @@ final class ElectionGate {
     /** @param mayHaveGrantedLease whether the replica may have answered a leader just before this start */
     ElectionGate(
             GroupContext group,
-            OldCopyGuard oldCopies,
+            RollbackDetector oldCopies,
             GroupProgress progress,
             Syncer syncer,
             boolean mayHaveGrantedLease) {

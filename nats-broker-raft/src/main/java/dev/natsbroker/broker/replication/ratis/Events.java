@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.replication.ratis;
 
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -15,9 +15,9 @@ final class Events {
     private final ReplicatedLog.Listener listener;
     private final Consumer<RuntimeException> failures;
     private final ReentrantLock lock = new ReentrantLock();
-    private final Queue<LogMark> unconfirmed = new ConcurrentLinkedQueue<>();
+    private final Queue<LogPosition> unconfirmed = new ConcurrentLinkedQueue<>();
     private volatile long ledTerm = NO_TERM;
-    private volatile long committed = LogMark.START.index();
+    private volatile long committed = LogPosition.START.index();
 
     Events(ReplicatedLog.Listener listener, Consumer<RuntimeException> failures) {
         this.failures = failures;
@@ -34,7 +34,7 @@ final class Events {
     }
 
     /** A block ends at {@code mark}. Called under the lock of Ratis, so that the term cannot end meanwhile. */
-    void proposed(LogMark mark) {
+    void proposed(LogPosition mark) {
         unconfirmed.add(mark);
     }
 
@@ -52,7 +52,7 @@ final class Events {
 
     /** The log was set aside, and its successor has nothing yet. */
     void logLost() {
-        committed = LogMark.START.index();
+        committed = LogPosition.START.index();
     }
 
     /**

@@ -25,7 +25,7 @@ final class Followers {
     private final GroupProgress progress;
     private final List<PipelinedAppender> appenders = new CopyOnWriteArrayList<>();
     private final AtomicBoolean willFlush = new AtomicBoolean();
-    private final CommitNoticePace noticePace = new CommitNoticePace();
+    private final CommitNoticeDelay noticePace = new CommitNoticeDelay();
 
     Followers(GroupContext group, NodeTasks tasks, RatisServer ratis, LogStore store, GroupProgress progress) {
         this.group = group;
@@ -89,7 +89,7 @@ final class Followers {
         return 2 * quicker < appenders.size();
     }
 
-    void answered(RaftPeerId follower, Appended answer) throws IOException {
+    void answered(RaftPeerId follower, AppendReply answer) throws IOException {
         for (PipelinedAppender appender : appenders) {
             if (appender.id().equals(follower)) {
                 appender.answered(answer);

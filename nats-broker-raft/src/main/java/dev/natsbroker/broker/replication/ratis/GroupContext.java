@@ -3,8 +3,8 @@ package dev.natsbroker.broker.replication.ratis;
 import static java.util.Objects.requireNonNull;
 
 import dev.natsbroker.broker.replication.Consensus.Membership;
-import dev.natsbroker.broker.replication.LogMark;
-import dev.natsbroker.broker.replication.RareWarning;
+import dev.natsbroker.broker.replication.LogPosition;
+import dev.natsbroker.broker.replication.RateLimitedWarning;
 import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.lang.System.Logger.Level;
 import java.util.Set;
@@ -24,7 +24,7 @@ final class GroupContext {
     final String topic;
 
     /** Owns the node. Waits for the device only for votes and for followers that are far behind. */
-    final Worker worker;
+    final ReplicaExecutor worker;
 
     /** Reads and deletes old entries, and writes generations. */
     final ScheduledThreadPoolExecutor background;
@@ -35,8 +35,8 @@ final class GroupContext {
     /** Whether a leader has said that this replica is no member, and none has sent it anything since. */
     volatile boolean isRemoved;
 
-    private final AtomicReference<LogMark> checkpoint;
-    private final RareWarning warnings;
+    private final AtomicReference<LogPosition> checkpoint;
+    private final RateLimitedWarning warnings;
 
     GroupContext(Host host, Membership membership, ReplicatedLog.Listener listener) {
         this.host = host;
@@ -46,8 +46,8 @@ final class GroupContext {
         this.topic = "raft-" + membership.group();
         this.roster = new Roster(Set.copyOf(membership.founders().keySet()), Set.of());
         this.checkpoint = new AtomicReference<>(membership.checkpoint());
-        this.warnings = new RareWarning(line -> host.log().write(Level.WARNING, line));
-        this.worker = new Worker(newExecutor("nats-raft"));
+        this.warnings = new RateLimitedWarning(line -> host.log().write(Level.WARNING, line));
+        this.worker = new ReplicaExecutor(newExecutor("nats-raft"));
         this.background = newExecutor("nats-raft-files");
     }
 
@@ -65,11 +65,11 @@ final class GroupContext {
         return executor;
     }
 
-    LogMark checkpoint() {
+    LogPosition checkpoint() {
         return requireNonNull(checkpoint.get());
     }
 
-    void checkpointed(LogMark mark) {
+    void checkpointed(LogPosition mark) {
         checkpoint.updateAndGet(before -> mark.index() > before.index() ? mark : before);
     }
 

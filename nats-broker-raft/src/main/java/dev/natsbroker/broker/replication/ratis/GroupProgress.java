@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.replication.ratis;
 
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 
 /** What a replica has heard of the rest of its group. The worker writes it; any thread reads. */
 final class GroupProgress {
@@ -8,12 +8,12 @@ final class GroupProgress {
     /** Ticks are counted, not time, so that a process that was paused reads its messages before it misses its leader. */
     private static final int LEADER_SILENT_TICKS = RatisSettings.ELECTION_TICKS_MAX + 1;
 
-    private volatile long committedAtLeader = LogMark.START.index();
+    private volatile long committedAtLeader = LogPosition.START.index();
     private volatile long oldestCheckpoint = -1;
     private volatile boolean hasHeardLeader;
     private volatile int silentTicks;
 
-    void heard(Append fromLeader) {
+    void heard(AppendEntries fromLeader) {
         committedAtLeader = fromLeader.committed();
         oldestCheckpoint = fromLeader.oldestCheckpoint();
         silentTicks = 0;

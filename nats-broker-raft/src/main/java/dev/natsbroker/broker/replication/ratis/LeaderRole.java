@@ -24,12 +24,12 @@ final class LeaderRole {
     private final GroupContext group;
     private final NodeTasks tasks;
     private final RatisServer ratis;
-    private final Wire wire;
+    private final PacketSender wire;
     private final Followers followers;
     private final Syncer syncer;
     private CompletableFuture<?> leaving = CompletableFuture.completedFuture(this);
 
-    LeaderRole(GroupContext group, NodeTasks tasks, RatisServer ratis, Wire wire, Followers followers, Syncer syncer) {
+    LeaderRole(GroupContext group, NodeTasks tasks, RatisServer ratis, PacketSender wire, Followers followers, Syncer syncer) {
         this.group = group;
         this.tasks = tasks;
         this.ratis = ratis;

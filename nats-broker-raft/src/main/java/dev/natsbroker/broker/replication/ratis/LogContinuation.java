@@ -4,13 +4,13 @@ import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.replication.Consensus;
 import dev.natsbroker.broker.replication.Consensus.Membership;
 import dev.natsbroker.broker.replication.Consensus.Role;
-import dev.natsbroker.broker.replication.LogMark;
-import dev.natsbroker.broker.replication.log.Base;
+import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.log.DamagedLogException;
 import dev.natsbroker.broker.replication.log.Entry;
+import dev.natsbroker.broker.replication.log.LogBase;
 import dev.natsbroker.broker.replication.log.LogDirectory;
+import dev.natsbroker.broker.replication.log.LogIndex;
 import dev.natsbroker.broker.replication.log.LogStore;
-import dev.natsbroker.broker.replication.log.Outline;
 import dev.natsbroker.broker.replication.log.Vote;
 import java.io.IOException;
 import java.util.List;
@@ -40,7 +40,7 @@ record LogContinuation(Disk disk, String server, int segmentBytes) {
                         || from.outline().base().index() > earlier.checkpoint().index()) {
                     copyEntries(from, to);
                 } else if (isSole) { // the checkpoint came from another replica, and the log has not followed yet
-                    to.restartAfter(new Base(earlier.checkpoint(), soleMember(to, earlier.checkpoint())));
+                    to.restartAfter(new LogBase(earlier.checkpoint(), soleMember(to, earlier.checkpoint())));
                 }
                 finish(to, from.vote().term(), isSole);
             }
@@ -65,8 +65,8 @@ record LogContinuation(Disk disk, String server, int segmentBytes) {
     }
 
     private static void copyEntries(LogStore from, LogStore to) throws IOException {
-        Outline outline = from.outline();
-        if (outline.base().index() > LogMark.START.index()) {
+        LogIndex outline = from.outline();
+        if (outline.base().index() > LogPosition.START.index()) {
             to.restartAfter(outline.base());
         }
         while (to.durable() < outline.last().index()) {
@@ -76,11 +76,11 @@ record LogContinuation(Disk disk, String server, int segmentBytes) {
     }
 
     private void finish(LogStore log, long knownTerm, boolean isSole) throws IOException {
-        LogMark last = log.outline().last();
+        LogPosition last = log.outline().last();
         long term = isSole ? Math.max(knownTerm, last.term()) + 1 : last.term();
         log.vote(new Vote(term, ""));
         if (isSole) {
-            log.append(soleMember(log, new LogMark(term, last.index() + 1)));
+            log.append(soleMember(log, new LogPosition(term, last.index() + 1)));
             syncAll(log);
         }
     }
@@ -91,7 +91,7 @@ record LogContinuation(Disk disk, String server, int segmentBytes) {
         }
     }
 
-    private Entry soleMember(LogStore log, LogMark place) {
+    private Entry soleMember(LogStore log, LogPosition place) {
         return Protos.membersEntry(place, List.of(Peers.idOf(server, log.incarnation())));
     }
 

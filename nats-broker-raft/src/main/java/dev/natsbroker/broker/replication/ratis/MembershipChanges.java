@@ -18,14 +18,14 @@ final class MembershipChanges {
 
     private final GroupContext group;
     private final RatisServer ratis;
-    private final Wire wire;
+    private final PacketSender wire;
     private final Followers followers;
     private final LeaderRole leaderRole;
     private CompletableFuture<?> change = CompletableFuture.completedFuture(this);
     private long ticks;
     private int rivalRequests;
 
-    MembershipChanges(GroupContext group, RatisServer ratis, Wire wire, Followers followers, LeaderRole leaderRole) {
+    MembershipChanges(GroupContext group, RatisServer ratis, PacketSender wire, Followers followers, LeaderRole leaderRole) {
         this.group = group;
         this.ratis = ratis;
         this.wire = wire;

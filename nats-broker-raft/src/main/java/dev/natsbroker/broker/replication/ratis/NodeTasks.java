@@ -13,13 +13,13 @@ final class NodeTasks {
         void run() throws IOException;
     }
 
-    private final Worker worker;
+    private final ReplicaExecutor worker;
     private final Executor background;
     private final Consumer<Throwable> failures;
     private final AtomicBoolean isRunning = new AtomicBoolean(true);
 
     /** @param failures gets the first failure, on the worker */
-    NodeTasks(Worker worker, Executor background, Consumer<Throwable> failures) {
+    NodeTasks(ReplicaExecutor worker, Executor background, Consumer<Throwable> failures) {
         this.worker = worker;
         this.background = background;
         this.failures = failures;
@@ -29,7 +29,7 @@ final class NodeTasks {
         worker.execute(() -> run(task));
     }
 
-    /** See {@link Worker#execute(BooleanSupplier, Runnable)}. */
+    /** See {@link ReplicaExecutor#execute(BooleanSupplier, Runnable)}. */
     void execute(BooleanSupplier isQuick, Task task) {
         worker.execute(isQuick, () -> run(task));
     }

@@ -10,13 +10,13 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  * @param to the member that is meant: another incarnation on the same server must not answer for it
  * @param body what follows the head
  */
-record Packet(Kind kind, RaftPeerId from, RaftPeerId to, Stamp stamp, ByteBuffer body) {
+record Packet(Kind kind, RaftPeerId from, RaftPeerId to, GenerationStamp stamp, ByteBuffer body) {
 
     /** The order is a part of the protocol. */
     enum Kind {
-        /** An {@link Append}. */
+        /** An {@link AppendEntries}. */
         APPEND,
-        /** An {@link Appended}. */
+        /** An {@link AppendReply}. */
         APPENDED,
         /** Ratis's request for a vote. */
         VOTE,
@@ -28,7 +28,7 @@ record Packet(Kind kind, RaftPeerId from, RaftPeerId to, Stamp stamp, ByteBuffer
         BASE,
         /** To everybody: the sender asks to be admitted. */
         JOIN,
-        /** Nothing but the {@link Stamp}. */
+        /** Nothing but the {@link GenerationStamp}. */
         GENERATION;
 
         boolean isBallot() {
@@ -39,10 +39,10 @@ record Packet(Kind kind, RaftPeerId from, RaftPeerId to, Stamp stamp, ByteBuffer
     private static final Kind[] KINDS = Kind.values();
 
     /** What stands before the body. */
-    static byte[] head(Kind kind, RaftPeerId from, RaftPeerId to, Stamp stamp) {
+    static byte[] head(Kind kind, RaftPeerId from, RaftPeerId to, GenerationStamp stamp) {
         ByteString sender = from.toByteString();
         ByteString receiver = to.toByteString();
-        ByteBuffer bytes = ByteBuffer.allocate(1 + 2 * Character.BYTES + sender.size() + receiver.size() + Stamp.BYTES);
+        ByteBuffer bytes = ByteBuffer.allocate(1 + 2 * Character.BYTES + sender.size() + receiver.size() + GenerationStamp.BYTES);
         bytes.put((byte) kind.ordinal());
         sender.copyTo(bytes.putChar((char) sender.size()));
         receiver.copyTo(bytes.putChar((char) receiver.size()));
@@ -52,7 +52,7 @@ record Packet(Kind kind, RaftPeerId from, RaftPeerId to, Stamp stamp, ByteBuffer
 
     static Packet read(byte[] message) {
         ByteBuffer bytes = ByteBuffer.wrap(message);
-        return new Packet(KINDS[bytes.get()], readId(bytes), readId(bytes), Stamp.read(bytes), bytes);
+        return new Packet(KINDS[bytes.get()], readId(bytes), readId(bytes), GenerationStamp.read(bytes), bytes);
     }
 
     private static RaftPeerId readId(ByteBuffer bytes) {

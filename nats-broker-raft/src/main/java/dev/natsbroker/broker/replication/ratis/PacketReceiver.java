@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.replication.ratis;
 
 import dev.natsbroker.broker.replication.PeerNetwork;
-import dev.natsbroker.broker.replication.log.Base;
 import dev.natsbroker.broker.replication.log.DamagedLogException;
+import dev.natsbroker.broker.replication.log.LogBase;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -15,7 +15,7 @@ record PacketReceiver(
         GroupContext group,
         NodeTasks tasks,
         RatisServer ratis,
-        OldCopyGuard oldCopies,
+        RollbackDetector oldCopies,
         ElectionGate gate,
         AppendHandler appends,
         Followers followers,
@@ -53,11 +53,11 @@ record PacketReceiver(
     private void dispatch(Packet.Kind kind, RaftPeerId from, ByteBuffer body) throws IOException {
         switch (kind) {
             case APPEND -> {
-                Append request = Append.read(body);
+                AppendEntries request = AppendEntries.read(body);
                 tasks.execute(() -> appends.isQuick(request), () -> append(from, request));
             }
             case APPENDED -> {
-                Appended answer = Appended.read(body);
+                AppendReply answer = AppendReply.read(body);
                 tasks.execute(() -> answer.term() <= answer.leaderTerm(), () -> followers.answered(from, answer));
             }
             case VOTE -> {
@@ -71,7 +71,7 @@ record PacketReceiver(
                 passToRatis(from, () -> voter.takeOver(from, request));
             }
             case BASE -> {
-                Base base = Base.read(body);
+                LogBase base = LogBase.read(body);
                 tasks.execute(() -> appends.continueAfter(from, base));
             }
             case JOIN -> {
@@ -82,7 +82,7 @@ record PacketReceiver(
         }
     }
 
-    private void append(RaftPeerId leader, Append request) throws IOException {
+    private void append(RaftPeerId leader, AppendEntries request) throws IOException {
         appends.append(leader, request).exceptionally(failure -> {
             if (failure.getCause() instanceof IOException rejection) { // not if a later leader has dropped the entries
                 dropped(Peers.serverOf(leader), rejection);

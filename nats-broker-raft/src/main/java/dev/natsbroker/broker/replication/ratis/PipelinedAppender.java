@@ -1,11 +1,11 @@
 package dev.natsbroker.broker.replication.ratis;
 
-import dev.natsbroker.broker.replication.ForgottenException;
+import dev.natsbroker.broker.replication.CompactedException;
 import dev.natsbroker.broker.replication.GroupStatus;
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.log.Entry;
+import dev.natsbroker.broker.replication.log.LogIndex;
 import dev.natsbroker.broker.replication.log.LogStore;
-import dev.natsbroker.broker.replication.log.Outline;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -29,7 +29,7 @@ final class PipelinedAppender extends ThreadlessAppender {
             NodeTasks tasks,
             RatisServer ratis,
             LogStore store,
-            Wire wire,
+            PacketSender wire,
             GroupProgress progress,
             Followers followers) {}
 
@@ -47,13 +47,13 @@ final class PipelinedAppender extends ThreadlessAppender {
     private final NodeTasks tasks;
     private final RatisServer ratis;
     private final LogStore store;
-    private final Wire wire;
+    private final PacketSender wire;
     private final GroupProgress progress;
     private final Followers followers;
     private final FollowerInfo follower;
     private final long term;
     private final Queue<Sent> unanswered = new ArrayDeque<>();
-    private final AppendPace pace = new AppendPace(System.nanoTime());
+    private final AppendBatching pace = new AppendBatching(System.nanoTime());
     private volatile boolean isRunning = true;
     private volatile long answeredCall;
     private long lastCall;
@@ -64,7 +64,7 @@ final class PipelinedAppender extends ThreadlessAppender {
     private long toldCommitted = -1;
     private long awaitedCommit = -1;
     private long checkpoint = -1;
-    private LogMark acknowledged = LogMark.START;
+    private LogPosition acknowledged = LogPosition.START;
     private int idleTicks;
     private int stuckTicks;
     private int silentTicks;
@@ -196,7 +196,7 @@ final class PipelinedAppender extends ThreadlessAppender {
     /** Sends what the window has room for. Never waits for the device. */
     void sendEntries() {
         pace.endGathering();
-        for (Outline log = store.outline(); maySend(log); ) {
+        for (LogIndex log = store.outline(); maySend(log); ) {
             List<Entry> entries = store.recent(next, lastToSend(log), REQUEST_BYTES);
             if (entries.isEmpty()) {
                 tasks.execute(this::sendOldEntries);
@@ -207,18 +207,18 @@ final class PipelinedAppender extends ThreadlessAppender {
     }
 
     private void sendOldEntries() throws IOException {
-        Outline log = store.outline();
+        LogIndex log = store.outline();
         try {
             if (maySend(log)) {
                 sendNext(log, store.read(next, lastToSend(log), REQUEST_BYTES));
                 sendEntries();
             }
-        } catch (ForgottenException e) {
+        } catch (CompactedException e) {
             probeAt(next);
         }
     }
 
-    private boolean maySend(Outline log) {
+    private boolean maySend(LogIndex log) {
         return isRunning
                 && !isProbing
                 && log.knows(next - 1)
@@ -230,7 +230,7 @@ final class PipelinedAppender extends ThreadlessAppender {
      * Of two members, the one that is being removed stands for nothing once it has that entry. If the leader lost the entry in a crash, it would
      * not get that member's vote either.
      */
-    private long lastToSend(Outline log) {
+    private long lastToSend(LogIndex log) {
         Long unsynced = log.members().higherKey(store.durable());
         return unsynced != null && ratis.previousMembers().size() == 2
                 ? unsynced - 1
@@ -243,7 +243,7 @@ final class PipelinedAppender extends ThreadlessAppender {
         return oldest != null && System.nanoTime() - oldest.nanos() > group.nanos(RatisSettings.LEASE_TICKS);
     }
 
-    private void sendNext(Outline log, List<Entry> entries) {
+    private void sendNext(LogIndex log, List<Entry> entries) {
         Sent sent = new Sent(next, next + entries.size() - 1, send(log.markAt(next - 1), entries), System.nanoTime());
         pace.sent(sent.nanos());
         unanswered.add(sent);
@@ -266,7 +266,7 @@ final class PipelinedAppender extends ThreadlessAppender {
     }
 
     private void sendHeartbeat() {
-        Outline log = store.outline();
+        LogIndex log = store.outline();
         if (next <= log.base().index()) {
             probeAt(log.base().index() + 1);
         }
@@ -275,9 +275,9 @@ final class PipelinedAppender extends ThreadlessAppender {
         }
     }
 
-    private int send(LogMark previous, List<Entry> entries) {
+    private int send(LogPosition previous, List<Entry> entries) {
         long committed = group.events.committed();
-        Append request = new Append(
+        AppendEntries request = new AppendEntries(
                 term, nextCall(), committed, progress.oldestCheckpoint(), previous, acknowledged, isVoter(), entries);
         wire.send(Packet.Kind.APPEND, id(), request.toParts());
         // A follower takes a commit only as far as it has the entries on disk.
@@ -286,7 +286,7 @@ final class PipelinedAppender extends ThreadlessAppender {
         return request.length();
     }
 
-    void answered(Appended answer) throws IOException {
+    void answered(AppendReply answer) throws IOException {
         if (answer.leaderTerm() != term || !isRunning) {
             return;
         }
@@ -317,7 +317,7 @@ final class PipelinedAppender extends ThreadlessAppender {
     }
 
     private void acknowledge(long index) {
-        Outline log = store.outline();
+        LogIndex log = store.outline();
         if (index <= matched() || index > log.last().index()) {
             return;
         }
@@ -334,8 +334,8 @@ final class PipelinedAppender extends ThreadlessAppender {
         followers.flushSoon();
     }
 
-    private void goBack(Appended answer) {
-        Outline log = store.outline();
+    private void goBack(AppendReply answer) {
+        LogIndex log = store.outline();
         probeAt(Math.min(answer.index(), next));
         if (next > log.base().index()) {
             sendHeartbeat();

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.replication.ratis;
 
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import java.util.List;
 
 /** A block that the owner has proposed in a term, and how much of it the log has. Used by one thread at a time. */
@@ -44,7 +44,7 @@ final class Proposal {
     }
 
     /** Where the latest part stands. */
-    LogMark lastMark() {
-        return new LogMark(term, lastIndex);
+    LogPosition lastMark() {
+        return new LogPosition(term, lastIndex);
     }
 }

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.replication.ratis;
 
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.log.Entry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,7 +21,7 @@ final class Protos {
 
     private Protos() {}
 
-    static TermIndexProto of(LogMark mark) {
+    static TermIndexProto of(LogPosition mark) {
         return TermIndexProto.newBuilder()
                 .setTerm(mark.term())
                 .setIndex(mark.index())
@@ -47,7 +47,7 @@ final class Protos {
     }
 
     /** An entry with a configuration that is not a joint one. */
-    static Entry membersEntry(LogMark place, List<RaftPeerId> members) {
+    static Entry membersEntry(LogPosition place, List<RaftPeerId> members) {
         var configuration = RaftConfigurationProto.newBuilder();
         members.forEach(member -> configuration.addPeers(Peers.peerOf(member).getRaftPeerProto()));
         return new Entry(

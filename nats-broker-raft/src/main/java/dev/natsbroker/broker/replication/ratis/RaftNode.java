@@ -1,11 +1,11 @@
 package dev.natsbroker.broker.replication.ratis;
 
 import dev.natsbroker.broker.replication.GroupStatus;
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.ReplicatedLog;
-import dev.natsbroker.broker.replication.log.Base;
+import dev.natsbroker.broker.replication.log.LogBase;
+import dev.natsbroker.broker.replication.log.LogIndex;
 import dev.natsbroker.broker.replication.log.LogStore;
-import dev.natsbroker.broker.replication.log.Outline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +33,7 @@ final class RaftNode implements PeerRpc.Sender {
         void failed(Throwable cause);
 
         /** @param base where the log shall go on; null to keep it */
-        void restart(@Nullable Base base);
+        void restart(@Nullable LogBase base);
     }
 
     final NodeTasks tasks;
@@ -45,8 +45,8 @@ final class RaftNode implements PeerRpc.Sender {
     private final GroupContext group;
     private final LogStore store;
     private final Owner owner;
-    private final Wire wire;
-    private final OldCopyGuard oldCopies;
+    private final PacketSender wire;
+    private final RollbackDetector oldCopies;
     private final RatisServer ratis;
     private final LogPlug plug;
     private final RatisFaults faults;
@@ -64,8 +64,8 @@ final class RaftNode implements PeerRpc.Sender {
         this.store = store;
         this.owner = owner;
         this.tasks = new NodeTasks(group.worker, group.background, owner::failed);
-        this.oldCopies = new OldCopyGuard(group, tasks, store, self, this::sendStamp);
-        this.wire = new Wire(
+        this.oldCopies = new RollbackDetector(group, tasks, store, self, this::sendStamp);
+        this.wire = new PacketSender(
                 group.host.network(),
                 group.topic,
                 ProtoUtils.toRaftGroupIdProtoBuilder(groupId).build(),
@@ -80,7 +80,7 @@ final class RaftNode implements PeerRpc.Sender {
         this.plug = new LogPlug(ratis.division());
         this.faults = new RatisFaults(ratis, plug);
         this.syncer = new Syncer(group, tasks, store, this::synced);
-        this.gate = new ElectionGate(group, oldCopies, progress, syncer, !FirstEntry.isUntouched(store));
+        this.gate = new ElectionGate(group, oldCopies, progress, syncer, !BootstrapEntry.isUntouched(store));
         this.voteRequests = new VoteRequests(group, ratis, wire, gate);
         this.voter = new Voter(ratis, faults, store, wire, gate, progress);
         this.followers = new Followers(group, tasks, ratis, store, progress);
@@ -90,8 +90,8 @@ final class RaftNode implements PeerRpc.Sender {
     }
 
     void start(RaftStorage scratch) throws IOException {
-        Outline outline = store.outline();
-        LogMark checkpoint = group.checkpoint();
+        LogIndex outline = store.outline();
+        LogPosition checkpoint = group.checkpoint();
         group.events.committed(
                 outline.contains(checkpoint)
                         ? checkpoint.index()
@@ -120,7 +120,7 @@ final class RaftNode implements PeerRpc.Sender {
         ratis.close();
     }
 
-    private void restart(@Nullable Base base) {
+    private void restart(@Nullable LogBase base) {
         if (tasks.stop()) {
             owner.restart(base);
         }
@@ -171,7 +171,7 @@ final class RaftNode implements PeerRpc.Sender {
     private void review() throws IOException {
         leaderRole.review();
         // Neither can disturb a leader: the second one stands once, for the earliest term that has any.
-        boolean needsNoTimeout = ratis.isAlone() || (isFirstLeader() && FirstEntry.isUntouched(store));
+        boolean needsNoTimeout = ratis.isAlone() || (isFirstLeader() && BootstrapEntry.isUntouched(store));
         if (needsNoTimeout && group.isEligible && ratis.info().isFollower()) {
             ratis.startElection(StartLeaderElectionRequestProto.newBuilder()
                     .setServerRequest(wire.address(ratis.self(), ratis.self()))
@@ -258,7 +258,7 @@ final class RaftNode implements PeerRpc.Sender {
     }
 
     private GroupStatus.Stored stored() {
-        Outline outline = store.outline();
+        LogIndex outline = store.outline();
         String votedFor = Peers.serverOf(RaftPeerId.valueOf(store.vote().candidate()));
         return new GroupStatus.Stored(outline.base().index() + 1, outline.last(), store.bytes(), votedFor);
     }

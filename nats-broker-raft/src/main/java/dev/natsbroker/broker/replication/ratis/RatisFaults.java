@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.replication.ratis;
 
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +60,7 @@ final class RatisFaults {
     void acceptCandidate(RaftPeerId candidate) {
         List<RaftPeerId> members = new ArrayList<>(ratis.members());
         members.add(candidate);
-        plug.addConfiguration(Protos.membersEntry(new LogMark(0, PROVISIONAL_INDEX), members));
+        plug.addConfiguration(Protos.membersEntry(new LogPosition(0, PROVISIONAL_INDEX), members));
     }
 
     void forgetCandidate() {

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.replication.ratis;
 
 import dev.natsbroker.broker.replication.CommittedBlocks;
 import dev.natsbroker.broker.replication.GroupStatus;
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.ReplicatedLog;
 import dev.natsbroker.broker.replication.log.LogStore;
 import java.io.IOException;
@@ -20,12 +20,12 @@ final class RatisReplica implements ReplicatedLog {
     private static final int HAND_OVER_TICKS_MAX = 50;
 
     private final GroupContext group;
-    private final Supervisor supervisor;
+    private final NodeSupervisor supervisor;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     RatisReplica(GroupContext group) {
         this.group = group;
-        this.supervisor = new Supervisor(group);
+        this.supervisor = new NodeSupervisor(group);
     }
 
     void open() throws IOException {
@@ -47,7 +47,7 @@ final class RatisReplica implements ReplicatedLog {
     }
 
     @Override
-    public CompletableFuture<CommittedBlocks> read(LogMark after, int bytesMax) {
+    public CompletableFuture<CommittedBlocks> read(LogPosition after, int bytesMax) {
         LogStore store = supervisor.store();
         long committed = store == null ? -1 : Math.min(group.events.committed(), store.durable());
         if (store == null || after.index() >= committed) {
@@ -67,7 +67,7 @@ final class RatisReplica implements ReplicatedLog {
 
     private void read(
             Blocks.Source source,
-            LogMark after,
+            LogPosition after,
             long committed,
             int bytesMax,
             CompletableFuture<CommittedBlocks> piece) {
@@ -94,7 +94,7 @@ final class RatisReplica implements ReplicatedLog {
     }
 
     @Override
-    public void checkpointed(LogMark mark) {
+    public void checkpointed(LogPosition mark) {
         group.checkpointed(mark);
         RaftNode node = supervisor.node();
         if (node != null) {

@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.replication.ratis;
 
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.log.Entry;
+import dev.natsbroker.broker.replication.log.LogIndex;
 import dev.natsbroker.broker.replication.log.LogStore;
-import dev.natsbroker.broker.replication.log.Outline;
 import dev.natsbroker.broker.replication.log.Vote;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -164,12 +164,12 @@ final class StoredRaftLog extends RaftLogBase {
 
     @Override
     public boolean contains(TermIndex place) {
-        return store.outline().contains(new LogMark(place.getTerm(), place.getIndex()));
+        return store.outline().contains(new LogPosition(place.getTerm(), place.getIndex()));
     }
 
     @Override
     public @Nullable TermIndex getTermIndex(long index) {
-        Outline outline = store.outline();
+        LogIndex outline = store.outline();
         return outline.knows(index) ? termIndexOf(outline.markAt(index)) : null;
     }
 
@@ -178,7 +178,7 @@ final class StoredRaftLog extends RaftLogBase {
         return termIndexOf(store.outline().last());
     }
 
-    private static TermIndex termIndexOf(LogMark mark) {
+    private static TermIndex termIndexOf(LogPosition mark) {
         return TermIndex.valueOf(mark.term(), mark.index());
     }
 

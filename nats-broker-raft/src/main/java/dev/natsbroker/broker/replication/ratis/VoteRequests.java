@@ -28,7 +28,7 @@ final class VoteRequests {
 
     private final GroupContext group;
     private final RatisServer ratis;
-    private final Wire wire;
+    private final PacketSender wire;
     private final ElectionGate gate;
     private final Map<Long, BlockingQueue<RequestVoteReplyProto>> open = new ConcurrentHashMap<>();
 
@@ -37,7 +37,7 @@ final class VoteRequests {
 
     private volatile boolean wasToldToShutDown;
 
-    VoteRequests(GroupContext group, RatisServer ratis, Wire wire, ElectionGate gate) {
+    VoteRequests(GroupContext group, RatisServer ratis, PacketSender wire, ElectionGate gate) {
         this.group = group;
         this.ratis = ratis;
         this.wire = wire;

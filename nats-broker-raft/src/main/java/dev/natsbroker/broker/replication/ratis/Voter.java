@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.replication.ratis;
 
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.log.LogStore;
 import java.io.IOException;
 import java.util.List;
@@ -16,11 +16,11 @@ final class Voter {
     private final RatisServer ratis;
     private final RatisFaults faults;
     private final LogStore store;
-    private final Wire wire;
+    private final PacketSender wire;
     private final ElectionGate gate;
     private final GroupProgress progress;
 
-    Voter(RatisServer ratis, RatisFaults faults, LogStore store, Wire wire, ElectionGate gate, GroupProgress progress) {
+    Voter(RatisServer ratis, RatisFaults faults, LogStore store, PacketSender wire, ElectionGate gate, GroupProgress progress) {
         this.ratis = ratis;
         this.faults = faults;
         this.store = store;
@@ -53,7 +53,7 @@ final class Voter {
 
     /** A replica that needs no vote but its own has missed nothing. */
     private boolean hasMissedAdmission(RaftPeerId candidate, RequestVoteRequestProto request) {
-        LogMark own = store.outline().last();
+        LogPosition own = store.outline().last();
         TermIndexProto other = request.getCandidateLastEntry();
         boolean isBehind =
                 other.getTerm() == own.term() ? other.getIndex() > own.index() : other.getTerm() > own.term();

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.cluster.gateway;
 
 import dev.natsbroker.broker.cluster.PeerConnection;
-import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerSession;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.PeerGrammar;
@@ -49,8 +49,8 @@ abstract class Gateway implements PeerSession {
 
     /** Reads the JSON of INFO or CONNECT; ends the connection and returns null if it is none. */
     @Nullable
-    PeerInfo read(String verb, byte[] bytes, int offset, int length) {
-        PeerInfo said = PeerInfo.read(bytes, offset, length);
+    PeerHandshake read(String verb, byte[] bytes, int offset, int length) {
+        PeerHandshake said = PeerHandshake.read(bytes, offset, length);
         if (said == null) {
             onMalformed(verb + " that is no JSON object");
         }

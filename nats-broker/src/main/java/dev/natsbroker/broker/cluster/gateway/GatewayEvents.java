@@ -2,7 +2,7 @@ package dev.natsbroker.broker.cluster.gateway;
 
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.routing.RouteCache;
+import dev.natsbroker.broker.routing.MatchCache;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,5 +20,5 @@ public interface GatewayEvents {
      * @param reply from another cluster, with the names still before its subject
      */
     @Nullable
-    LinkSink missingWayOf(Message reply, RouteCache receivers);
+    LinkSink missingWayOf(Message reply, MatchCache receivers);
 }

@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.cluster.gateway;
 
 import dev.natsbroker.broker.account.Accounts;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerHost;
-import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerLimits;
 import dev.natsbroker.broker.cluster.PeerPort;
 import dev.natsbroker.broker.config.BrokerOptions;
@@ -21,11 +21,11 @@ public final class GatewayService implements AutoCloseable {
     private static final Duration PING_INTERVAL_MAX = Duration.ofSeconds(15);
 
     private final PeerPort port;
-    private final PeerInfo self;
+    private final PeerHandshake self;
     private final PeerHost host;
     private final Gateways gateways;
 
-    private GatewayService(PeerPort port, PeerInfo self, PeerHost host, Gateways gateways) {
+    private GatewayService(PeerPort port, PeerHandshake self, PeerHost host, Gateways gateways) {
         this.port = port;
         this.self = self;
         this.host = host;
@@ -40,7 +40,7 @@ public final class GatewayService implements AutoCloseable {
      */
     public static GatewayService open(
             BrokerOptions options,
-            PeerInfo self,
+            PeerHandshake self,
             Accounts accounts,
             Network network,
             PeerHost host,
@@ -53,7 +53,7 @@ public final class GatewayService implements AutoCloseable {
     }
 
     private static GatewaySettings settings(
-            BrokerOptions options, PeerInfo self, InetSocketAddress address, PeerHost host) {
+            BrokerOptions options, PeerHandshake self, InetSocketAddress address, PeerHost host) {
         GatewayOptions gateway = options.gateway();
         return new GatewaySettings(
                 gateway,

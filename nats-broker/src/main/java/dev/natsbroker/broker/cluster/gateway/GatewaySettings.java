@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.cluster.gateway;
 
-import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerLimits;
 import dev.natsbroker.broker.cluster.PeerLogin;
 import dev.natsbroker.broker.config.GatewayOptions;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 record GatewaySettings(
         GatewayOptions options,
         String name,
-        PeerInfo info,
+        PeerHandshake info,
         PeerLimits limits,
         int maxControlLine,
         @Nullable PeerTls tls) {

@@ -6,8 +6,8 @@ import dev.natsbroker.broker.cluster.Dialer;
 import dev.natsbroker.broker.cluster.GatewayReplies;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerFigures;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerHost;
-import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerSocket;
 import dev.natsbroker.broker.config.GatewayOptions;
 import dev.natsbroker.broker.config.ServerLogin;
@@ -149,7 +149,7 @@ public final class Gateways {
     }
 
     /** What this server says of itself. */
-    PeerInfo introduction() {
+    PeerHandshake introduction() {
         List<String> urls = events.gatewayUrls();
         return settings.info()
                 .with("auth_required", options().login() != null)
@@ -163,8 +163,8 @@ public final class Gateways {
     }
 
     /** What this server says first when it connects to another cluster. */
-    PeerInfo credentials(@Nullable ServerLogin login) {
-        return PeerInfo.empty()
+    PeerHandshake credentials(@Nullable ServerLogin login) {
+        return PeerHandshake.empty()
                 .withAlways("echo", false)
                 .withAlways("verbose", false)
                 .withAlways("pedantic", false)
@@ -176,7 +176,7 @@ public final class Gateways {
     }
 
     /** An INFO that tells something about {@code account}. */
-    PeerInfo command(int command, Account account) {
+    PeerHandshake command(int command, Account account) {
         byte[] name = account.name().getBytes(StandardCharsets.UTF_8);
         return settings.info()
                 .with("gateway", name())
@@ -184,7 +184,7 @@ public final class Gateways {
                 .with("gateway_cmd_payload", Base64.getEncoder().encodeToString(name));
     }
 
-    private PeerInfo gossip(RemoteCluster cluster) {
+    private PeerHandshake gossip(RemoteCluster cluster) {
         return settings.info()
                 .with("gateway", cluster.name())
                 .with("gateway_urls", cluster.addresses())
@@ -192,7 +192,7 @@ public final class Gateways {
     }
 
     /** Finds out what speaks against a server that has sent CONNECT, and tells {@code answer}, with null if nothing does; maybe on another thread. */
-    void check(PeerInfo connect, @Nullable TlsInfo tls, Consumer<@Nullable String> answer) {
+    void check(PeerHandshake connect, @Nullable TlsInfo tls, Consumer<@Nullable String> answer) {
         if (settings.login().isSlow()) {
             host.slowLogins().execute(() -> answer.accept(refusalOf(connect, tls)));
         } else {
@@ -200,7 +200,7 @@ public final class Gateways {
         }
     }
 
-    private @Nullable String refusalOf(PeerInfo connect, @Nullable TlsInfo tls) {
+    private @Nullable String refusalOf(PeerHandshake connect, @Nullable TlsInfo tls) {
         if (connect.text("gateway").isEmpty()) {
             return "attempted to connect to gateway port";
         }

@@ -3,11 +3,11 @@ package dev.natsbroker.broker.cluster.gateway;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.InterestKey;
 import dev.natsbroker.broker.account.InterestListener;
-import dev.natsbroker.broker.cluster.Announcer;
 import dev.natsbroker.broker.cluster.GatewayReplies;
+import dev.natsbroker.broker.cluster.InterestAnnouncer;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerFigures;
-import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.link.Staging;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
@@ -18,7 +18,7 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.PeerMessage;
 import dev.natsbroker.broker.protocol.ProtocolError;
-import dev.natsbroker.broker.routing.RouteCache;
+import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.Tracing;
 import dev.natsbroker.broker.subject.Subjects;
@@ -40,16 +40,16 @@ final class InboundGateway extends Gateway {
     private static final byte[] STAND_IN_SID = {'g'};
 
     private final MessageSource source;
-    private final Announcer announcer;
+    private final InterestAnnouncer announcer;
     private final Map<String, Followed> followed = new HashMap<>();
     private final UnwantedAccounts unwanted;
     private List<String> toldUrls = List.of();
     private boolean hasConnected;
-    private volatile @Nullable PeerInfo peer;
+    private volatile @Nullable PeerHandshake peer;
     /** The account of the last message, and its receivers; null if this server does not have it. */
     private byte @Nullable [] latestName;
 
-    private @Nullable RouteCache latest;
+    private @Nullable MatchCache latest;
 
     /** An account whose interest is announced. */
     private record Followed(Account account, InterestListener listener) {}
@@ -57,7 +57,7 @@ final class InboundGateway extends Gateway {
     InboundGateway(PeerConnection connection, Gateways gateways) {
         super(connection, gateways);
         this.source = MessageSource.ofServer(ConnectionKind.GATEWAY, null, gateways.queuesOf(connection.loop()));
-        this.announcer = new Announcer(connection.link());
+        this.announcer = new InterestAnnouncer(connection.link());
         this.unwanted = new UnwantedAccounts(connection);
     }
 
@@ -67,7 +67,7 @@ final class InboundGateway extends Gateway {
     }
 
     private void introduce() {
-        PeerInfo introduction = gateways().introduction();
+        PeerHandshake introduction = gateways().introduction();
         toldUrls = introduction.texts("gateway_urls");
         connection().send(introduction.line("INFO"));
     }
@@ -87,7 +87,7 @@ final class InboundGateway extends Gateway {
 
     @Override
     public void onConnect(byte[] bytes, int offset, int length) {
-        PeerInfo said = read("CONNECT", bytes, offset, length);
+        PeerHandshake said = read("CONNECT", bytes, offset, length);
         if (said == null) {
             return;
         }
@@ -114,7 +114,7 @@ final class InboundGateway extends Gateway {
 
     @Override
     public void onInfo(byte[] bytes, int offset, int length) {
-        PeerInfo said = read("INFO", bytes, offset, length);
+        PeerHandshake said = read("INFO", bytes, offset, length);
         if (said == null) {
             return;
         }
@@ -178,7 +178,7 @@ final class InboundGateway extends Gateway {
     @Override
     public void onMessage(PeerMessage received) {
         connection().countReceived(received.size());
-        RouteCache receivers = receiversOf(received);
+        MatchCache receivers = receiversOf(received);
         if (receivers == null) {
             return;
         }
@@ -195,7 +195,7 @@ final class InboundGateway extends Gateway {
     }
 
     /** The way through the other cluster may have been faster than the route on which the requester's server tells that it listens. */
-    private void publishReply(Message reply, RouteCache receivers) {
+    private void publishReply(Message reply, MatchCache receivers) {
         LinkSink way = gateways().events().missingWayOf(reply, receivers);
         GatewayReplies.arrive(reply);
         if (way == null) {
@@ -214,7 +214,7 @@ final class InboundGateway extends Gateway {
         }
     }
 
-    private void publish(Message message, RouteCache receivers) {
+    private void publish(Message message, MatchCache receivers) {
         Router router = connection().loop().router();
         if (Tracing.isAskedFor(message, receivers)) {
             router.tracing().publish(message, receivers, source, connection().traced(ConnectionKind.GATEWAY, peer));
@@ -223,7 +223,7 @@ final class InboundGateway extends Gateway {
         }
     }
 
-    private @Nullable RouteCache receiversOf(PeerMessage received) {
+    private @Nullable MatchCache receiversOf(PeerMessage received) {
         if (latestName != null && received.isOfAccount(latestName)) {
             return latest;
         }
@@ -249,14 +249,14 @@ final class InboundGateway extends Gateway {
 
     /** The name of the other cluster; empty before both servers know each other. */
     String clusterName() {
-        PeerInfo said = peer;
+        PeerHandshake said = peer;
         return said == null ? "" : said.text("gateway");
     }
 
     /** What monitoring shows; null before both servers know each other. */
     @Nullable
     PeerFigures figures() {
-        PeerInfo said = peer;
+        PeerHandshake said = peer;
         return said == null ? null : connection().figures(said, 0, List.of());
     }
 }

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.cluster.gateway;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerFigures;
-import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerSubscription;
 import dev.natsbroker.broker.cluster.UnknownAccounts;
 import dev.natsbroker.broker.config.ServerLogin;
@@ -24,7 +24,7 @@ final class OutboundGateway extends Gateway {
     private final RemoteCluster cluster;
     private final Map<String, GatewayLink> links = new ConcurrentHashMap<>();
     private final UnknownAccounts unknown = new UnknownAccounts(connection());
-    private volatile @Nullable PeerInfo peer;
+    private volatile @Nullable PeerHandshake peer;
     private volatile boolean takesHeaders;
     private volatile int rank;
 
@@ -54,7 +54,7 @@ final class OutboundGateway extends Gateway {
 
     @Override
     public void onInfo(byte[] bytes, int offset, int length) {
-        PeerInfo said = read("INFO", bytes, offset, length);
+        PeerHandshake said = read("INFO", bytes, offset, length);
         if (said == null) {
             return;
         }
@@ -67,7 +67,7 @@ final class OutboundGateway extends Gateway {
         }
     }
 
-    private void introduced(PeerInfo said) {
+    private void introduced(PeerHandshake said) {
         connection().named(said.serverName());
         String name = said.text("gateway");
         if (!name.equals(cluster.name())) {
@@ -209,7 +209,7 @@ final class OutboundGateway extends Gateway {
     /** What monitoring shows; null before both servers know each other. */
     @Nullable
     PeerFigures figures(boolean withSubscriptions) {
-        PeerInfo said = peer;
+        PeerHandshake said = peer;
         if (said == null) {
             return null;
         }

@@ -12,7 +12,7 @@ import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.auth.ResponsePermits;
 import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.cluster.PeerConnection;
-import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.config.AccountLimits;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.config.PermissionOptions;
@@ -31,7 +31,7 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
     private final Authentication authentication;
     private final LeafEvents events;
     /** Its CONNECT; empty until that has come. */
-    private PeerInfo said = PeerInfo.empty();
+    private PeerHandshake said = PeerHandshake.empty();
     /** The permissions that it was told of, and keeps to by itself. */
     private @Nullable Permissions announced;
 
@@ -66,7 +66,7 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
         }
     }
 
-    private PeerInfo introduction() {
+    private PeerHandshake introduction() {
         return nodes().introduction().with("client_id", (int) connection().id());
     }
 
@@ -107,7 +107,7 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
             onMalformed("CONNECT from a leaf node that has signed in already");
             return;
         }
-        PeerInfo read = read("CONNECT", bytes, offset, length);
+        PeerHandshake read = read("CONNECT", bytes, offset, length);
         if (read != null) {
             said = read;
             authentication.logIn();
@@ -118,8 +118,8 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
         if (!said.text("lang").isEmpty()) {
             return "attempted to connect to leaf node port";
         }
-        String origin = Origins.of(said);
-        String ofOrigin = Origins.refusalOf(origin);
+        String origin = RemoteClusterName.of(said);
+        String ofOrigin = RemoteClusterName.refusalOf(origin);
         if (ofOrigin != null) {
             return ofOrigin;
         }
@@ -190,7 +190,7 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
                         .line("INFO"));
         establish(new LeafPeer(
                 said,
-                Origins.of(said),
+                RemoteClusterName.of(said),
                 account,
                 said.text("remote_account"),
                 said.is("is_hub"),

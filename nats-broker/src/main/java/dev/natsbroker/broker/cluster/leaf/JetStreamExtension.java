@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.cluster.leaf;
 
 import dev.natsbroker.broker.account.Account;
-import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ExtensionHint;
 import dev.natsbroker.broker.config.JetStreamOptions;
@@ -92,7 +92,7 @@ public final class JetStreamExtension {
     }
 
     /** Adds the wish to a CONNECT. */
-    static PeerInfo ask(PeerInfo connect, Account account) {
+    static PeerHandshake ask(PeerHandshake connect, Account account) {
         return connect.with(ASKED, account.isSystem() ? OF_SYSTEM : OF_ACCOUNT);
     }
 
@@ -105,7 +105,7 @@ public final class JetStreamExtension {
     }
 
     /** Notes what the hub has said; returns whether the connection is within one JetStream. */
-    boolean answered(PeerInfo hub, Account account, boolean hasAsked) {
+    boolean answered(PeerHandshake hub, Account account, boolean hasAsked) {
         boolean isExtended = hasAsked && hub.is(AGREED);
         if (!account.isSystem() || !isWanted()) {
             return isExtended;
@@ -136,7 +136,7 @@ public final class JetStreamExtension {
     // ---- the hub ----
 
     /** Whether the connection of a leaf node that has sent {@code connect} is within one JetStream. */
-    boolean agrees(PeerInfo connect, Account account) {
+    boolean agrees(PeerHandshake connect, Account account) {
         boolean isSameAccount = account.isSystem()
                 ? connect.text(ASKED).equals(OF_SYSTEM)
                 : connect.text(ASKED).equals(OF_ACCOUNT)
@@ -156,7 +156,7 @@ public final class JetStreamExtension {
     }
 
     /** Adds the decision to the INFO that binds a leaf node. */
-    static PeerInfo tell(PeerInfo info, boolean isExtended) {
+    static PeerHandshake tell(PeerHandshake info, boolean isExtended) {
         return info.with(AGREED, isExtended);
     }
 

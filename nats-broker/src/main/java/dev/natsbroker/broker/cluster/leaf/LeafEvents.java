@@ -5,8 +5,8 @@ import dev.natsbroker.broker.auth.AuthResult;
 import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerFigures;
-import dev.natsbroker.broker.cluster.PeerInfo;
-import dev.natsbroker.broker.message.OriginInfo;
+import dev.natsbroker.broker.cluster.PeerHandshake;
+import dev.natsbroker.broker.message.SenderInfo;
 import dev.natsbroker.broker.message.SignedUser;
 import dev.natsbroker.broker.protocol.CloseReason;
 import java.util.List;
@@ -17,26 +17,26 @@ final class LeafEvents {
     private final PeerConnection connection;
     private final LeafNodes nodes;
     /** The leaf node as events show it; null until its login is decided. */
-    private @Nullable OriginInfo origin;
+    private @Nullable SenderInfo origin;
 
     LeafEvents(PeerConnection connection, LeafNodes nodes) {
         this.connection = connection;
         this.nodes = nodes;
     }
 
-    void loggedIn(PeerInfo said, UserIdentity user) {
+    void loggedIn(PeerHandshake said, UserIdentity user) {
         origin = describe(said, user.accountName(), user.name(), user.signed());
         nodes.watcher().loggedIn(origin);
     }
 
     /** This server has logged in at the other one, for its own {@code account}. */
     void bound(Account account) {
-        origin = describe(PeerInfo.empty(), account.name(), null, null);
+        origin = describe(PeerHandshake.empty(), account.name(), null, null);
         nodes.watcher().loggedIn(origin);
     }
 
     /** @param user the name that it has said */
-    void rejected(PeerInfo said, @Nullable String user, AuthResult.Rejected rejection) {
+    void rejected(PeerHandshake said, @Nullable String user, AuthResult.Rejected rejection) {
         AuthResult.ByCallout callout = rejection.callout();
         UserIdentity entry = callout == null ? null : callout.entry();
         if (origin == null) {
@@ -55,18 +55,18 @@ final class LeafEvents {
             nodes.watcher()
                     .closed(
                             origin.withRoundTrip(connection.rttNanos()),
-                            figures(PeerInfo.empty()).traffic(),
+                            figures(PeerHandshake.empty()).traffic(),
                             reason);
         }
     }
 
-    private OriginInfo describe(PeerInfo said, String account, @Nullable String user, @Nullable SignedUser signed) {
+    private SenderInfo describe(PeerHandshake said, String account, @Nullable String user, @Nullable SignedUser signed) {
         PeerFigures socket = figures(said);
-        return new OriginInfo(
+        return new SenderInfo(
                 socket.start(),
                 socket.ip(),
                 socket.id(),
-                OriginInfo.LEAF_NODE,
+                SenderInfo.LEAF_NODE,
                 account,
                 user,
                 said.text("name"),
@@ -76,7 +76,7 @@ final class LeafEvents {
                 signed);
     }
 
-    private PeerFigures figures(PeerInfo said) {
+    private PeerFigures figures(PeerHandshake said) {
         return connection.figures(said, 0, List.of());
     }
 }

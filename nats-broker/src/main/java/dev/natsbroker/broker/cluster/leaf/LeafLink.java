@@ -3,26 +3,26 @@ package dev.natsbroker.broker.cluster.leaf;
 import dev.natsbroker.broker.account.InterestKey;
 import dev.natsbroker.broker.account.InterestListener;
 import dev.natsbroker.broker.account.ShadowLink;
-import dev.natsbroker.broker.cluster.Announcer;
 import dev.natsbroker.broker.cluster.GatewayReplies;
+import dev.natsbroker.broker.cluster.InterestAnnouncer;
 import dev.natsbroker.broker.cluster.PeerMessages;
+import dev.natsbroker.broker.cluster.QueueRetry;
 import dev.natsbroker.broker.cluster.RemoteInterest;
-import dev.natsbroker.broker.cluster.SecondChoice;
 import dev.natsbroker.broker.link.LinkedSink;
 import dev.natsbroker.broker.link.OutboundLink;
 import dev.natsbroker.broker.link.Staging;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.message.DeliveryDenial;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
-import dev.natsbroker.broker.message.Obstacle;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.message.TracedConnection;
 import dev.natsbroker.broker.protocol.PeerInterest;
 import dev.natsbroker.broker.protocol.PeerMessage;
-import dev.natsbroker.broker.routing.RouteCache;
+import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.Tracing;
 import dev.natsbroker.broker.subject.MappingTable;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * The account of a leaf node connection: takes messages for those who listen at the other end, brings those that come from there to their
  * receivers here, and tells the other server who listens here. Owned by the connection's event loop, but for {@link #forward}.
  */
-final class LeafLink implements LinkedSink, Announcer.Writer {
+final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
     private static final PeerMessages MESSAGES = PeerMessages.ofLeafNode();
     private static final String LOOP_DETECTION = "$LDS.";
 
@@ -51,7 +51,7 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
     /** For messages whose subject is another one here: the other server could not choose members of its queue groups. */
     private final MessageSource mappedSource;
 
-    private final RouteCache receivers;
+    private final MatchCache receivers;
     /** The cluster of the leaf node; null if the other server is the hub. */
     private final byte @Nullable [] origin;
 
@@ -145,12 +145,12 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
     }
 
     @Override
-    public @Nullable Obstacle obstacleTo(Message message) {
+    public @Nullable DeliveryDenial obstacleTo(Message message) {
         if (!peer.rules().maySend(message.subjectBuffer(), message.subjectOffset(), message.subjectLength())) {
-            return peer.isHub() ? Obstacle.PUBLISH_DENIED : Obstacle.SUBSCRIPTION_DENIES;
+            return peer.isHub() ? DeliveryDenial.PUBLISH_DENIED : DeliveryDenial.SUBSCRIPTION_DENIES;
         }
         // The headers of a trace make a message longer, and one that is too long would end the connection.
-        return message.bodyLength() > node.nodes().maxPayload() ? Obstacle.TOO_LARGE : null;
+        return message.bodyLength() > node.nodes().maxPayload() ? DeliveryDenial.TOO_LARGE : null;
     }
 
     @Override
@@ -170,7 +170,7 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
             return false;
         }
         if (from.isForGroupsOnly()) {
-            SecondChoice.mark(queues);
+            QueueRetry.mark(queues);
         }
         peer.rules().sending(message);
         link.begin(target, batch);
@@ -218,7 +218,7 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
         if (!peer.rules().mayAnswer(message)) {
             return;
         }
-        source.forGroupsOnly(SecondChoice.isMarked(arrivedQueues) && SecondChoice.isKnownTo(peer.info()));
+        source.forGroupsOnly(QueueRetry.isMarked(arrivedQueues) && QueueRetry.isKnownTo(peer.info()));
         Trace trace =
                 Tracing.isAskedFor(message, receivers) ? router.tracing().begin(message, receivers, traced()) : null;
         if (trace == null) {
@@ -268,7 +268,7 @@ final class LeafLink implements LinkedSink, Announcer.Writer {
 
     // ---- who listens here ----
 
-    void announceTo(Announcer announcer) {
+    void announceTo(InterestAnnouncer announcer) {
         InterestListener added = announcer.listener(this);
         listener = added;
         peer.account().interest().followAlike(this::counts, added);

@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.cluster.leaf;
 
 import dev.natsbroker.broker.auth.UserIdentity;
-import dev.natsbroker.broker.cluster.Announcer;
+import dev.natsbroker.broker.cluster.InterestAnnouncer;
 import dev.natsbroker.broker.cluster.PeerConnection;
-import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerSession;
 import dev.natsbroker.broker.config.AccountLimits;
 import dev.natsbroker.broker.message.Message;
@@ -65,7 +65,7 @@ abstract class LeafNode implements PeerSession {
         connection.established();
         connection.flush(); // what was said before leaves first
         connection.send(("LS+ " + nodes.loopDetection(peer.account()) + "\r\n").getBytes(StandardCharsets.US_ASCII));
-        made.announceTo(new Announcer(connection.link()));
+        made.announceTo(new InterestAnnouncer(connection.link()));
         connection.ping();
         connection.flush();
     }
@@ -235,8 +235,8 @@ abstract class LeafNode implements PeerSession {
 
     /** Reads the JSON of INFO or CONNECT; ends the connection and returns null if it is none. */
     @Nullable
-    PeerInfo read(String verb, byte[] bytes, int offset, int length) {
-        PeerInfo said = PeerInfo.read(bytes, offset, length);
+    PeerHandshake read(String verb, byte[] bytes, int offset, int length) {
+        PeerHandshake said = PeerHandshake.read(bytes, offset, length);
         if (said == null) {
             onMalformed(verb + " that is no JSON object");
         }

@@ -5,8 +5,8 @@ import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.auth.ConnectionAdmission;
 import dev.natsbroker.broker.cluster.Dialer;
 import dev.natsbroker.broker.cluster.PeerConnection;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerHost;
-import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerSocket;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.config.LeafNodeOptions;
@@ -199,7 +199,7 @@ public final class LeafNodes {
     }
 
     /** What this server says to those who connect. */
-    PeerInfo introduction() {
+    PeerHandshake introduction() {
         return settings.info()
                 .with("auth_required", true)
                 .with("tls_required", tls != null)
@@ -214,8 +214,8 @@ public final class LeafNodes {
     }
 
     /** What this server says of itself where it connects. */
-    PeerInfo self() {
-        return PeerInfo.empty()
+    PeerHandshake self() {
+        return PeerHandshake.empty()
                 .with("version", settings.info().text("version"))
                 .with("server_id", settings.info().serverId())
                 .with("name", settings.info().serverName())

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.cluster.leaf;
 
 import dev.natsbroker.broker.account.Account;
-import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 
 /**
  * The server at the other end of a leaf node connection.
@@ -15,7 +15,7 @@ import dev.natsbroker.broker.cluster.PeerInfo;
  * @param rules the subjects that cross
  */
 record LeafPeer(
-        PeerInfo info,
+        PeerHandshake info,
         String cluster,
         Account account,
         String remoteAccount,
@@ -37,7 +37,7 @@ record LeafPeer(
     }
 
     /** The name of a server in its CONNECT or INFO. */
-    static String nameIn(PeerInfo said) {
+    static String nameIn(PeerHandshake said) {
         String name = said.text("name");
         return name.isEmpty() ? said.serverName() : name;
     }

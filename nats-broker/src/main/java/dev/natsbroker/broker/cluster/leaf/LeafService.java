@@ -4,8 +4,8 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.auth.ConnectionAdmission;
 import dev.natsbroker.broker.auth.CredentialsFile;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerHost;
-import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerLimits;
 import dev.natsbroker.broker.cluster.PeerPort;
 import dev.natsbroker.broker.config.AccountLimits;
@@ -57,7 +57,7 @@ public final class LeafService implements AutoCloseable {
      */
     public static LeafService open(
             BrokerOptions options,
-            PeerInfo self,
+            PeerHandshake self,
             Accounts accounts,
             Network network,
             PeerHost host,
@@ -67,7 +67,7 @@ public final class LeafService implements AutoCloseable {
         LeafNodeOptions leafs = options.leafNodes();
         PeerPort port = leafs.port() == 0 ? null : PeerPort.open(leafs.host(), leafs.port(), network);
         String domain = options.jetStream().domain();
-        PeerInfo info = self.with("host", leafs.host())
+        PeerHandshake info = self.with("host", leafs.host())
                 .with("port", port == null ? 0 : port.address().getPort())
                 .with("jetstream", options.jetStream().enabled())
                 .with("domain", domain == null ? "" : domain);

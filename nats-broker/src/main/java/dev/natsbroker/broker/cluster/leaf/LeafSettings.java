@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.cluster.leaf;
 
 import dev.natsbroker.broker.auth.ConnectionAdmission;
-import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerLimits;
 import dev.natsbroker.broker.config.LeafNodeOptions;
 import java.util.function.Supplier;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 record LeafSettings(
         LeafNodeOptions options,
-        PeerInfo info,
+        PeerHandshake info,
         Supplier<ConnectionAdmission> admission,
         Supplier<@Nullable String> cluster,
         JetStreamExtension extension,

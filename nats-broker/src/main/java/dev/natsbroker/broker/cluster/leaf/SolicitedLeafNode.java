@@ -2,7 +2,7 @@ package dev.natsbroker.broker.cluster.leaf;
 
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.cluster.PeerConnection;
-import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.config.LeafRemoteOptions;
 import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.config.SubjectRules;
@@ -23,7 +23,7 @@ final class SolicitedLeafNode extends LeafNode {
     private final LeafRemote remote;
     private final LeafEvents events;
     /** The first INFO of the other server; null before it has come. */
-    private @Nullable PeerInfo first;
+    private @Nullable PeerHandshake first;
 
     /** Whether its CONNECT has asked for one JetStream with the other server. */
     private boolean asksToExtend;
@@ -65,7 +65,7 @@ final class SolicitedLeafNode extends LeafNode {
 
     @Override
     public void onInfo(byte[] bytes, int offset, int length) {
-        PeerInfo said = read("INFO", bytes, offset, length);
+        PeerHandshake said = read("INFO", bytes, offset, length);
         if (said == null) {
             return;
         }
@@ -80,7 +80,7 @@ final class SolicitedLeafNode extends LeafNode {
         }
     }
 
-    private void introduced(PeerInfo said) {
+    private void introduced(PeerHandshake said) {
         if (said.number("client_id") == 0 || said.texts("leafnode_urls").isEmpty()) {
             onMalformed("This is no port for leaf nodes: use the one of the leafnodes block there, usually 7422");
         } else if (remote.webSocket() == null
@@ -96,7 +96,7 @@ final class SolicitedLeafNode extends LeafNode {
     @Override
     public void secured() {
         decided();
-        PeerInfo said = first;
+        PeerHandshake said = first;
         URI webSocket = remote.webSocket();
         if (said != null) {
             signIn(said);
@@ -105,12 +105,12 @@ final class SolicitedLeafNode extends LeafNode {
         }
     }
 
-    private void signIn(PeerInfo said) {
+    private void signIn(PeerHandshake said) {
         LeafRemoteOptions options = remote.options();
         ServerLogin login = remote.url().login();
         asksToExtend = nodes().extension().asks(remote);
-        PeerInfo self = asksToExtend ? JetStreamExtension.ask(nodes().self(), remote.account()) : nodes().self();
-        PeerInfo connect = self.with("user", login == null ? "" : login.user())
+        PeerHandshake self = asksToExtend ? JetStreamExtension.ask(nodes().self(), remote.account()) : nodes().self();
+        PeerHandshake connect = self.with("user", login == null ? "" : login.user())
                 .with("pass", login == null || login.password() == null ? "" : login.password())
                 .with("auth_token", login == null || login.password() != null ? "" : login.user())
                 .with("remote_account", remote.account().name())
@@ -132,9 +132,9 @@ final class SolicitedLeafNode extends LeafNode {
         }
     }
 
-    private void bound(PeerInfo said) {
-        String origin = Origins.of(said);
-        String refusal = Origins.refusalOf(origin);
+    private void bound(PeerHandshake said) {
+        String origin = RemoteClusterName.of(said);
+        String refusal = RemoteClusterName.refusalOf(origin);
         if (refusal != null) {
             connection().fail(refusal, CloseReason.PROTOCOL_VIOLATION);
             return;

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.cluster.route;
 
-import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 
 /**
  * The name of the cluster. Servers without a configured one begin with a random one each, and take over those of others until all have the same:
@@ -11,7 +11,7 @@ import dev.natsbroker.broker.cluster.PeerInfo;
  */
 record ClusterName(String text, boolean isDynamic) {
     /** The name that {@code said} gives. */
-    static ClusterName of(PeerInfo said) {
+    static ClusterName of(PeerHandshake said) {
         return new ClusterName(said.cluster(), said.is("cluster_dynamic"));
     }
 
@@ -25,7 +25,7 @@ record ClusterName(String text, boolean isDynamic) {
         return text.equals(other.text) || isDynamic || other.isDynamic;
     }
 
-    PeerInfo addTo(PeerInfo info) {
+    PeerHandshake addTo(PeerHandshake info) {
         return info.with("cluster", text).with("cluster_dynamic", isDynamic);
     }
 }

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.cluster.Hashes;
-import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,21 +14,21 @@ import org.jspecify.annotations.Nullable;
 
 /** Another server of the cluster, with the connections to it. Owned by the loop of {@link Routes}. */
 final class ClusterPeer {
-    private final PeerInfo info;
+    private final PeerHandshake info;
     private final RouteSettings settings;
     private final boolean isPooled;
     private final Map<RouteSlot, Route> routes = new LinkedHashMap<>();
     /** The accounts with a connection of their own: those of the configuration, and those that the other server has asked for since. */
     private final Set<String> pinned = new LinkedHashSet<>();
     /** What the other server has said last. */
-    private PeerInfo latest;
+    private PeerHandshake latest;
 
     /** A connection that is being opened, so that there is one at a time. */
     private @Nullable RouteRequest opening;
 
     private boolean awaitsGossip;
 
-    ClusterPeer(PeerInfo info, RouteSettings settings) {
+    ClusterPeer(PeerHandshake info, RouteSettings settings) {
         this.info = info;
         this.settings = settings;
         this.isPooled = settings.isPooled() && info.number("route_pool_size") > 0;
@@ -38,7 +38,7 @@ final class ClusterPeer {
         }
     }
 
-    PeerInfo info() {
+    PeerHandshake info() {
         return info;
     }
 
@@ -153,7 +153,7 @@ final class ClusterPeer {
     }
 
     /** The other server has told something new of itself. */
-    void update(PeerInfo said) {
+    void update(PeerHandshake said) {
         latest = said;
     }
 

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.cluster.route;
 
-import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.config.ServerLogin;
 import java.util.Collection;
 import java.util.regex.Matcher;
@@ -26,13 +26,13 @@ final class Gossip {
     private Gossip() {}
 
     /** Tells {@code others} of the server that {@code route} leads to, which is new here. */
-    static void spread(Route route, PeerInfo said, Collection<ClusterPeer> others) {
+    static void spread(Route route, PeerHandshake said, Collection<ClusterPeer> others) {
         RouteRequest request = route.request();
         boolean isByGossip = request != null && !request.isConfigured() && request.gossip() != OVERRIDE;
         if (isByGossip || said.number("gossip_mode") == DISABLED) {
             return;
         }
-        PeerInfo told = about(route, said);
+        PeerHandshake told = about(route, said);
         for (ClusterPeer other : others) {
             if (!other.id().equals(said.serverId())) {
                 other.routes().stream()
@@ -49,14 +49,14 @@ final class Gossip {
     static void repeat(ClusterPeer peer, Collection<ClusterPeer> all) {
         for (ClusterPeer other : all) {
             if (other != peer && other.isConnected() && !other.isLeaving()) {
-                PeerInfo told = about(other.routes().get(0), other.info()).with("gossip_mode", DISABLED);
+                PeerHandshake told = about(other.routes().get(0), other.info()).with("gossip_mode", DISABLED);
                 peer.routes().stream().findFirst().ifPresent(way -> tell(peer, way, told));
             }
         }
     }
 
     /** A nats-server opens only what it hears of: the pool, or the connection of one pinned account. Ours opens them all. */
-    private static void tell(ClusterPeer peer, Route way, PeerInfo told) {
+    private static void tell(ClusterPeer peer, Route way, PeerHandshake told) {
         way.tell(told);
         if (RouteChecks.isOfOtherKind(peer.info()) && told.number("route_pool_size") > 0) {
             peer.pinnedSlots().forEach(slot -> way.tell(slot.addTo(told)));
@@ -64,7 +64,7 @@ final class Gossip {
     }
 
     /** Without what was meant for the connection that happened to be the first. */
-    private static PeerInfo about(Route route, PeerInfo said) {
+    private static PeerHandshake about(Route route, PeerHandshake said) {
         return said.with("nonce", "")
                 .with("route_account", "")
                 .with("route_pool_idx", 0)
@@ -80,7 +80,7 @@ final class Gossip {
     }
 
     /** The address at which others reach the server, as it says or as it was seen here. */
-    static String addressOf(Route route, PeerInfo said) {
+    static String addressOf(Route route, PeerHandshake said) {
         String advertised = said.text("ip");
         return advertised.isEmpty()
                 ? SCHEME + route.connection().address().getAddress().getHostAddress() + ":" + said.number("port") + "/"
@@ -88,7 +88,7 @@ final class Gossip {
     }
 
     /** The connection to ask the server for that {@code told} is about. */
-    static RouteRequest request(PeerInfo told, @Nullable ServerLogin login) {
+    static RouteRequest request(PeerHandshake told, @Nullable ServerLogin login) {
         Matcher address = ADDRESS.matcher(told.text("ip"));
         boolean isAddress = address.matches();
         String port = isAddress ? address.group(2) : null;

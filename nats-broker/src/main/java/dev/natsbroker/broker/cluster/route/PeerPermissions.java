@@ -2,7 +2,7 @@ package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.account.InterestKey;
 import dev.natsbroker.broker.auth.Permissions;
-import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.config.SubjectRules;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +14,7 @@ final class PeerPermissions {
 
     private final @Nullable Permissions exports;
 
-    PeerPermissions(PeerInfo said) {
+    PeerPermissions(PeerHandshake said) {
         this.exportRules = said.rules("export");
         this.imports = read(said.rules("import"));
         this.exports = read(exportRules);

@@ -4,7 +4,7 @@ import dev.natsbroker.broker.cluster.GatewayReplies;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
-import dev.natsbroker.broker.routing.RouteCache;
+import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.Arrays;
@@ -16,14 +16,14 @@ final class ReplyRoutes {
     private ReplyRoutes() {}
 
     /** See {@link Routes#missingWayOf}. */
-    static @Nullable LinkSink missingWayOf(Message reply, RouteCache receivers, List<Route> open) {
+    static @Nullable LinkSink missingWayOf(Message reply, MatchCache receivers, List<Route> open) {
         byte[] buffer = reply.subjectBuffer();
         int offset = reply.subjectOffset() + MessageSource.HIDDEN_REPLY_LENGTH;
         int length = reply.subjectLength() - MessageSource.HIDDEN_REPLY_LENGTH;
-        RouteAccount found = null;
+        RouteLink found = null;
         for (int i = 0; i < open.size(); i++) {
             Route route = open.get(i);
-            RouteAccount way = GatewayReplies.isFor(reply, route.shortName()) ? route.wayOf(receivers.account()) : null;
+            RouteLink way = GatewayReplies.isFor(reply, route.shortName()) ? route.wayOf(receivers.account()) : null;
             if (way == null) {
                 continue;
             }

@@ -2,11 +2,11 @@ package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.InterestKey;
-import dev.natsbroker.broker.cluster.Announcer;
 import dev.natsbroker.broker.cluster.GatewayReplies;
 import dev.natsbroker.broker.cluster.Hashes;
+import dev.natsbroker.broker.cluster.InterestAnnouncer;
 import dev.natsbroker.broker.cluster.PeerConnection;
-import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerSession;
 import dev.natsbroker.broker.cluster.PeerSubscription;
 import dev.natsbroker.broker.cluster.UnknownAccounts;
@@ -43,17 +43,17 @@ final class Route implements PeerSession {
     /** What this server asked for; null if the other one has connected. */
     private final @Nullable RouteRequest request;
 
-    private final Announcer announcer;
-    private final Map<String, RouteAccount> accounts = new ConcurrentHashMap<>();
+    private final InterestAnnouncer announcer;
+    private final Map<String, RouteLink> accounts = new ConcurrentHashMap<>();
     private final UnknownAccounts unknown;
     /** The account of the last message. */
-    private @Nullable RouteAccount latest;
+    private @Nullable RouteLink latest;
 
     private RouteSlot slot;
     private PeerGrammar grammar = PeerGrammar.ROUTE;
-    private volatile @Nullable PeerInfo peer;
+    private volatile @Nullable PeerHandshake peer;
     private volatile byte[] shortName = {};
-    private volatile PeerPermissions permissions = new PeerPermissions(PeerInfo.empty());
+    private volatile PeerPermissions permissions = new PeerPermissions(PeerHandshake.empty());
 
     private volatile boolean takesHeaders;
     private volatile boolean takesOrigins;
@@ -68,7 +68,7 @@ final class Route implements PeerSession {
         this.unknown = new UnknownAccounts(connection);
         this.request = request;
         this.slot = request == null ? RouteSlot.FIRST : request.slot();
-        this.announcer = new Announcer(connection.link());
+        this.announcer = new InterestAnnouncer(connection.link());
     }
 
     // ---- getting to know each other ----
@@ -89,7 +89,7 @@ final class Route implements PeerSession {
 
     @Override
     public void onConnect(byte[] bytes, int offset, int length) {
-        PeerInfo said = PeerInfo.read(bytes, offset, length);
+        PeerHandshake said = PeerHandshake.read(bytes, offset, length);
         if (said == null) {
             onMalformed("CONNECT that is no JSON object");
             return;
@@ -98,7 +98,7 @@ final class Route implements PeerSession {
         routes.check(said, connection.tls(), refusal -> connection.loop().run(() -> checked(refusal)));
     }
 
-    private void checked(@Nullable RouteRefusal refusal) {
+    private void checked(@Nullable RouteRejection refusal) {
         isDeciding = false;
         isIntroduced = true;
         if (refusal == null) {
@@ -111,7 +111,7 @@ final class Route implements PeerSession {
 
     @Override
     public void onInfo(byte[] bytes, int offset, int length) {
-        PeerInfo said = PeerInfo.read(bytes, offset, length);
+        PeerHandshake said = PeerHandshake.read(bytes, offset, length);
         if (said == null) {
             onMalformed("INFO that is no JSON object");
         } else if (isRegistered) {
@@ -122,7 +122,7 @@ final class Route implements PeerSession {
         }
     }
 
-    private void introduced(PeerInfo said) {
+    private void introduced(PeerHandshake said) {
         peer = said;
         connection.named(said.serverName());
         shortName =
@@ -136,15 +136,15 @@ final class Route implements PeerSession {
         grammar = slot.account() == null ? PeerGrammar.ROUTE : PeerGrammar.ACCOUNT_ROUTE;
         isDeciding = true;
         routes.owner().run(() -> {
-            RouteRefusal refusal = routes.register(this, said);
+            RouteRejection refusal = routes.register(this, said);
             List<Account> carried = refusal == null ? routes.carriedBy(this) : List.of();
             connection.loop().run(() -> decided(refusal, carried));
         });
     }
 
     /** A nats-server keeps its routes when it reloads its permissions, and says so on each of them once they hold there. */
-    private void followPermissions(PeerInfo said) {
-        PeerInfo known = peer;
+    private void followPermissions(PeerHandshake said) {
+        PeerHandshake known = peer;
         if (known == null
                 || !known.serverId().equals(said.serverId())
                 || !said.text("gateway").isEmpty()) {
@@ -159,7 +159,7 @@ final class Route implements PeerSession {
         }
     }
 
-    private void decided(@Nullable RouteRefusal refusal, List<Account> carried) {
+    private void decided(@Nullable RouteRejection refusal, List<Account> carried) {
         isDeciding = false;
         if (connection.isClosing()) {
             return;
@@ -210,7 +210,7 @@ final class Route implements PeerSession {
     void release(String account) {
         connection.loop().run(() -> {
             unknown.take(account);
-            RouteAccount carried = accounts.get(account);
+            RouteLink carried = accounts.get(account);
             if (carried != null) {
                 carried.leave(announcer);
             }
@@ -244,7 +244,7 @@ final class Route implements PeerSession {
         if (!routes.mayExport(interest.subject(), interest.queue())) {
             return;
         }
-        RouteAccount account = find(interest.account());
+        RouteLink account = find(interest.account());
         if (account == null) {
             unknown.set(nameOf(interest.account()), interest);
         } else {
@@ -254,7 +254,7 @@ final class Route implements PeerSession {
 
     @Override
     public void onInterestEnded(PeerInterest interest) {
-        RouteAccount account = find(interest.account());
+        RouteLink account = find(interest.account());
         if (account == null) {
             unknown.remove(nameOf(interest.account()), interest);
         } else {
@@ -270,7 +270,7 @@ final class Route implements PeerSession {
     @Override
     public void onMessage(PeerMessage message) {
         connection.countReceived(message.size());
-        RouteAccount account = latest;
+        RouteLink account = latest;
         if (account == null || (grammar == PeerGrammar.ROUTE && !message.isOfAccount(account.name()))) {
             account = find(message.account());
             latest = account;
@@ -282,9 +282,9 @@ final class Route implements PeerSession {
     }
 
     /** The account with this name, null on a route of one account; null if this server does not have it. */
-    private @Nullable RouteAccount find(byte @Nullable [] name) {
+    private @Nullable RouteLink find(byte @Nullable [] name) {
         String text = nameOf(name);
-        RouteAccount known = accounts.get(text);
+        RouteLink known = accounts.get(text);
         if (known != null) {
             return known;
         }
@@ -298,12 +298,12 @@ final class Route implements PeerSession {
                 : new String(account, StandardCharsets.UTF_8);
     }
 
-    private RouteAccount accountOf(Account account) {
-        RouteAccount known = accounts.get(account.name());
+    private RouteLink accountOf(Account account) {
+        RouteLink known = accounts.get(account.name());
         if (known != null && known.account() == account) {
             return known;
         }
-        RouteAccount made = new RouteAccount(
+        RouteLink made = new RouteLink(
                 this, connection.link(), account, grammar == PeerGrammar.ROUTE, routes.queuesOf(connection.loop()));
         accounts.put(account.name(), made);
         if (known != null) { // the account was taken out of the configuration, and came back as another one
@@ -332,7 +332,7 @@ final class Route implements PeerSession {
 
     @Override
     public void ended(CloseReason reason) {
-        accounts.values().forEach(RouteAccount::end);
+        accounts.values().forEach(RouteLink::end);
         accounts.clear();
         latest = null;
         routes.owner().run(() -> routes.ended(this, reason));
@@ -341,7 +341,7 @@ final class Route implements PeerSession {
     // ---- what others ask; any thread ----
 
     /** Sends {@code info}, of this server or of a third one. */
-    void tell(PeerInfo info) {
+    void tell(PeerHandshake info) {
         connection.loop().run(() -> {
             if (!connection.isClosing()) {
                 connection.send(info.line("INFO"));
@@ -351,10 +351,10 @@ final class Route implements PeerSession {
     }
 
     /** What monitoring shows. */
-    RouteFigures figures(PeerInfo said, boolean withSubscriptions) {
+    RouteFigures figures(PeerHandshake said, boolean withSubscriptions) {
         List<PeerSubscription> subscriptions = new ArrayList<>();
         int count = 0;
-        for (RouteAccount account : accounts.values()) {
+        for (RouteLink account : accounts.values()) {
             count += account.remote().size();
             if (withSubscriptions) {
                 subscriptions.addAll(account.remote().list(account.account().name()));
@@ -381,7 +381,7 @@ final class Route implements PeerSession {
 
     /** What the other server has said of itself; null before it did. */
     @Nullable
-    PeerInfo peer() {
+    PeerHandshake peer() {
         return peer;
     }
 
@@ -422,8 +422,8 @@ final class Route implements PeerSession {
 
     /** The way of the account's messages; null unless one of the two servers uses this connection for it. */
     @Nullable
-    RouteAccount wayOf(Account account) {
-        RouteAccount known = accounts.get(account.name());
+    RouteLink wayOf(Account account) {
+        RouteLink known = accounts.get(account.name());
         return known != null && known.account() == account ? known : null;
     }
 
@@ -452,7 +452,7 @@ final class Route implements PeerSession {
      * requests to the server.
      */
     private boolean isServedThere(Account account, byte[] subject) {
-        PeerInfo said = peer;
+        PeerHandshake said = peer;
         return !account.isSystem()
                 && (Arrays.equals(subject, JETSTREAM_API)
                         || said != null && RouteChecks.isOfOtherKind(said) && begins(subject, SERVER_API));

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.cluster.route;
 
-import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.subject.Subjects;
@@ -17,7 +17,7 @@ final class RouteChecks {
     private RouteChecks() {}
 
     /** Whether the server is a nats-server, which is written in Go. */
-    static boolean isOfOtherKind(PeerInfo said) {
+    static boolean isOfOtherKind(PeerHandshake said) {
         return said.text("go").startsWith("go");
     }
 
@@ -26,20 +26,20 @@ final class RouteChecks {
      *
      * @param own what this server says of itself
      */
-    static @Nullable RouteRefusal refusal(PeerInfo own, PeerInfo said, RouteSettings settings) {
+    static @Nullable RouteRejection refusal(PeerHandshake own, PeerHandshake said, RouteSettings settings) {
         if (said.serverId().isEmpty()) {
-            return RouteRefusal.logged("INFO without a server id", CloseReason.PROTOCOL_VIOLATION);
+            return RouteRejection.logged("INFO without a server id", CloseReason.PROTOCOL_VIOLATION);
         }
         if (said.serverId().equals(own.serverId())) {
-            return RouteRefusal.silent("Detected route to self", CloseReason.DUPLICATE_ROUTE);
+            return RouteRejection.silent("Detected route to self", CloseReason.DUPLICATE_ROUTE);
         }
         if (said.serverName().equals(own.serverName())) {
-            return RouteRefusal.logged(
+            return RouteRejection.logged(
                     "Remote server has a duplicate name: " + Subjects.quote(said.serverName()),
                     CloseReason.DUPLICATE_SERVER_NAME);
         }
         if (!ClusterName.of(own).agreesWith(ClusterName.of(said))) {
-            return RouteRefusal.logged(
+            return RouteRejection.logged(
                     "Rejecting connection, cluster name " + Subjects.quote(said.cluster()) + " does not match "
                             + Subjects.quote(own.cluster()),
                     CloseReason.CLUSTER_NAME_CONFLICT);
@@ -48,7 +48,7 @@ final class RouteChecks {
         boolean areSharing =
                 !own.text(REPLICA_FIELD).isEmpty() && !said.text(REPLICA_FIELD).isEmpty();
         if (settings.hasJetStream() && isOtherStoring && !areSharing) {
-            return RouteRefusal.told(
+            return RouteRejection.told(
                     "JetStream runs on both \"" + own.serverName() + "\" and \"" + said.serverName()
                             + "\", which do not share their streams: "
                             + (isOfOtherKind(said)
@@ -60,23 +60,23 @@ final class RouteChecks {
     }
 
     /** What speaks against a server that has sent {@code connect}, or null. */
-    static @Nullable RouteRefusal refusalOfConnect(
-            PeerInfo connect, @Nullable TlsInfo tls, RouteSettings settings, ClusterName name) {
+    static @Nullable RouteRejection refusalOfConnect(
+            PeerHandshake connect, @Nullable TlsInfo tls, RouteSettings settings, ClusterName name) {
         if (!connect.text("lang").isEmpty()) {
-            return RouteRefusal.told("attempted to connect to route port", CloseReason.WRONG_PORT);
+            return RouteRejection.told("attempted to connect to route port", CloseReason.WRONG_PORT);
         }
         if (!connect.text("gateway").isEmpty()) {
-            return RouteRefusal.told(
+            return RouteRejection.told(
                     "Rejecting connection from gateway \"" + connect.text("gateway") + "\" on the Route port",
                     CloseReason.WRONG_PORT);
         }
         if (!settings.login().admits(connect, tls)) {
-            return RouteRefusal.told("Authorization Violation", CloseReason.AUTHENTICATION_FAILURE);
+            return RouteRejection.told("Authorization Violation", CloseReason.AUTHENTICATION_FAILURE);
         }
         ClusterName other = ClusterName.of(connect);
         return name.agreesWith(other)
                 ? null
-                : RouteRefusal.told(
+                : RouteRejection.told(
                         "Rejecting connection, cluster name \"" + other.text() + "\" does not match \"" + name.text()
                                 + "\"",
                         CloseReason.CLUSTER_NAME_CONFLICT);
@@ -86,7 +86,7 @@ final class RouteChecks {
      * Two servers may connect to each other at the same time. Both have to keep the same connection then: the one that the server with the smaller id
      * has asked for. But one over which both have talked stays.
      */
-    static boolean isBetter(Route added, Route present, PeerInfo said, RouteSettings settings) {
+    static boolean isBetter(Route added, Route present, PeerHandshake said, RouteSettings settings) {
         boolean bothAsked = (added.request() == null) != (present.request() == null);
         if (!bothAsked || present.isConfirmed() || isOfOtherKind(said)) {
             return false;
@@ -95,11 +95,11 @@ final class RouteChecks {
         return isOurIdSmaller == (added.request() != null);
     }
 
-    static RouteRefusal wrongSlot(RouteSlot slot, int poolSize) {
+    static RouteRejection wrongSlot(RouteSlot slot, int poolSize) {
         return slot.account() == null
-                ? RouteRefusal.told(
+                ? RouteRejection.told(
                         "Invalid route pool index: " + slot.index() + " - pool size is " + poolSize,
                         CloseReason.PROTOCOL_VIOLATION)
-                : RouteRefusal.told("No route for account \"" + slot.account() + "\"", CloseReason.PROTOCOL_VIOLATION);
+                : RouteRejection.told("No route for account \"" + slot.account() + "\"", CloseReason.PROTOCOL_VIOLATION);
     }
 }

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.cluster.route;
 
-import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import java.util.List;
 
 /** What the rest of the server has to know of the cluster. Called on one event loop; must not wait. */
@@ -19,7 +19,7 @@ public interface RouteEvents {
     void gatewayUrlsChanged(List<String> urls);
 
     /** What a server that joins the cluster is told of other clusters. Any thread. */
-    List<PeerInfo> otherClusters();
+    List<PeerHandshake> otherClusters();
 
     /** Another server of the cluster has heard of another cluster, and where that is. */
     void clusterHeard(String name, List<String> urls);

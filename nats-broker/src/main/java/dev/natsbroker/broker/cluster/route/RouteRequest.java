@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.cluster.route;
 
-import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.config.ServerLogin;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +47,7 @@ record RouteRequest(
     }
 
     /** Adds this to what the server says of itself. */
-    PeerInfo addTo(PeerInfo info) {
+    PeerHandshake addTo(PeerHandshake info) {
         return slot.addTo(info).with("gossip_mode", gossip);
     }
 

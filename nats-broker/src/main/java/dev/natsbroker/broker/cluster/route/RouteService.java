@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.account.Accounts;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerHost;
-import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerLimits;
 import dev.natsbroker.broker.cluster.PeerPort;
 import dev.natsbroker.broker.config.BrokerOptions;
@@ -34,12 +34,12 @@ public final class RouteService implements AutoCloseable {
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(10);
 
     private final PeerPort port;
-    private final PeerInfo self;
+    private final PeerHandshake self;
     private final PeerHost host;
     private final Routes routes;
     private final List<RouteRequest> configured;
 
-    private RouteService(PeerPort port, PeerInfo self, PeerHost host, Routes routes, List<RouteRequest> configured) {
+    private RouteService(PeerPort port, PeerHandshake self, PeerHost host, Routes routes, List<RouteRequest> configured) {
         this.port = port;
         this.self = self;
         this.host = host;
@@ -55,7 +55,7 @@ public final class RouteService implements AutoCloseable {
      */
     public static RouteService open(
             BrokerOptions options,
-            PeerInfo self,
+            PeerHandshake self,
             Accounts accounts,
             Network network,
             PeerHost host,
@@ -74,7 +74,7 @@ public final class RouteService implements AutoCloseable {
     }
 
     private static RouteSettings settings(
-            BrokerOptions options, PeerInfo self, InetSocketAddress address, PeerHost host) {
+            BrokerOptions options, PeerHandshake self, InetSocketAddress address, PeerHost host) {
         ClusterOptions cluster = options.cluster();
         return new RouteSettings(
                 cluster,
@@ -105,7 +105,7 @@ public final class RouteService implements AutoCloseable {
                 .toList();
     }
 
-    private static PeerInfo introduction(PeerInfo self, BrokerOptions options, InetSocketAddress address) {
+    private static PeerHandshake introduction(PeerHandshake self, BrokerOptions options, InetSocketAddress address) {
         ClusterOptions cluster = options.cluster();
         return self.with("port", address.getPort())
                 .with("host", cluster.host())

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.auth.Permissions;
-import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerLimits;
 import dev.natsbroker.broker.cluster.PeerLogin;
 import dev.natsbroker.broker.config.ClusterOptions;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 record RouteSettings(
         ClusterOptions options,
-        PeerInfo info,
+        PeerHandshake info,
         @Nullable String systemAccount,
         boolean hasJetStream,
         int maxControlLine,
@@ -56,8 +56,8 @@ record RouteSettings(
     }
 
     /** What this server says first when it connects to another one with {@code login}, without the name of its cluster. */
-    PeerInfo credentials(@Nullable ServerLogin login) {
-        return PeerInfo.empty()
+    PeerHandshake credentials(@Nullable ServerLogin login) {
+        return PeerHandshake.empty()
                 .withAlways("echo", true)
                 .withAlways("verbose", false)
                 .withAlways("pedantic", false)

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.cluster.route;
 
-import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,13 +14,13 @@ record RouteSlot(int index, @Nullable String account) {
     static final RouteSlot FIRST = new RouteSlot(0, null);
 
     /** The connection that {@code info}, of the server that has opened it, is about. */
-    static RouteSlot of(PeerInfo info) {
+    static RouteSlot of(PeerHandshake info) {
         String account = info.text("route_account");
         return new RouteSlot(info.number("route_pool_idx"), account.isEmpty() ? null : account);
     }
 
     /** Adds this to what the server that opens the connection says of itself. */
-    PeerInfo addTo(PeerInfo info) {
+    PeerHandshake addTo(PeerHandshake info) {
         return account == null ? info.with("route_pool_idx", index) : info.with("route_account", account);
     }
 

@@ -5,8 +5,8 @@ import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.cluster.Dialer;
 import dev.natsbroker.broker.cluster.GatewayReplies;
 import dev.natsbroker.broker.cluster.PeerConnection;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerHost;
-import dev.natsbroker.broker.cluster.PeerInfo;
 import dev.natsbroker.broker.cluster.PeerSocket;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.TlsInfo;
@@ -15,7 +15,7 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.CloseReason;
-import dev.natsbroker.broker.routing.RouteCache;
+import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.transport.Network;
@@ -69,7 +69,7 @@ public final class Routes {
     private final Map<String, ClusterPeer> peers = new LinkedHashMap<>();
     private final RouteDialers dialers;
     private volatile ClusterName name;
-    private final AtomicReference<PeerInfo> info;
+    private final AtomicReference<PeerHandshake> info;
     private volatile List<Route> open = List.of();
     private volatile GatewayReplies.Listener gatewayReplies = GatewayReplies.Listener.NONE;
     private boolean isStopped;
@@ -121,17 +121,17 @@ public final class Routes {
     }
 
     /** What this server says of itself. */
-    PeerInfo introduction() {
+    PeerHandshake introduction() {
         return name.addTo(info.get());
     }
 
     /** What this server says first when it connects to another one. */
-    PeerInfo credentials(RouteRequest request) {
+    PeerHandshake credentials(RouteRequest request) {
         return name.addTo(settings.credentials(request.login()));
     }
 
     /** Finds out what speaks against a server that has sent CONNECT, and tells {@code answer}, with null if nothing does; maybe on another thread. */
-    void check(PeerInfo connect, @Nullable TlsInfo tls, Consumer<@Nullable RouteRefusal> answer) {
+    void check(PeerHandshake connect, @Nullable TlsInfo tls, Consumer<@Nullable RouteRejection> answer) {
         Executor checker = settings.login().isSlow() ? host.slowLogins() : Runnable::run;
         checker.execute(() -> answer.accept(RouteChecks.refusalOfConnect(connect, tls, settings, name)));
     }
@@ -161,7 +161,7 @@ public final class Routes {
      *
      * @param reply from another cluster, with the names still before its subject
      */
-    public @Nullable LinkSink missingWayOf(Message reply, RouteCache receivers) {
+    public @Nullable LinkSink missingWayOf(Message reply, MatchCache receivers) {
         return ReplyRoutes.missingWayOf(reply, receivers, open);
     }
 
@@ -194,13 +194,13 @@ public final class Routes {
 
     /** Takes {@code route} to the server that has said {@code said}, unless something speaks against it, which is returned. */
     @Nullable
-    RouteRefusal register(Route route, PeerInfo said) {
+    RouteRejection register(Route route, PeerHandshake said) {
         if (dialers.isRemoved(route.request())) {
-            return RouteRefusal.silent("The configuration no longer names this route", CloseReason.ROUTE_REMOVED);
+            return RouteRejection.silent("The configuration no longer names this route", CloseReason.ROUTE_REMOVED);
         }
         dialers.found(route.request(), said.serverId());
-        RouteRefusal refusal = isStopped
-                ? RouteRefusal.silent("This server stops", CloseReason.SERVER_SHUTDOWN)
+        RouteRejection refusal = isStopped
+                ? RouteRejection.silent("This server stops", CloseReason.SERVER_SHUTDOWN)
                 : RouteChecks.refusal(introduction(), said, settings);
         if (refusal != null) {
             return refusal;
@@ -216,7 +216,7 @@ public final class Routes {
         }
         Route present = peer.at(route.slot());
         if (present != null && !RouteChecks.isBetter(route, present, said, settings)) {
-            return RouteRefusal.silent("Duplicate route to " + said.serverName(), CloseReason.DUPLICATE_ROUTE);
+            return RouteRejection.silent("Duplicate route to " + said.serverName(), CloseReason.DUPLICATE_ROUTE);
         }
         peers.put(peer.id(), peer);
         peer.put(route);
@@ -273,7 +273,7 @@ public final class Routes {
     }
 
     private @Nullable ClusterPeer peerOf(Route route) {
-        PeerInfo said = route.peer();
+        PeerHandshake said = route.peer();
         return said == null ? null : peers.get(said.serverId());
     }
 
@@ -325,14 +325,14 @@ public final class Routes {
     private void lookFor(ClusterPeer lost, Route route) {
         boolean isKnown = !dialers.matching(dialer -> dialer.isFor(lost.id())).isEmpty();
         if (!isStopped && !isKnown && !lost.isLeaving()) {
-            PeerInfo told = lost.info().with("ip", Gossip.addressOf(route, lost.info()));
+            PeerHandshake told = lost.info().with("ip", Gossip.addressOf(route, lost.info()));
             dialers.add(Gossip.request(told, settings.options().login()), lost.id(), settings.implicitAttempts())
                     .start(route.request() == null ? OTHERS_TURN_NANOS : 0);
         }
     }
 
     /** The other server of {@code route} has sent INFO again, about itself or about a third one. */
-    void informed(Route route, PeerInfo said) {
+    void informed(Route route, PeerHandshake said) {
         ClusterPeer sender = peerOf(route);
         if (sender == null) {
             return;
@@ -354,7 +354,7 @@ public final class Routes {
     }
 
     /** The other server has reloaded, and waits for the answer. It no longer uses the pool for the account, whatever that is. */
-    private void pin(Route route, ClusterPeer sender, PeerInfo said) {
+    private void pin(Route route, ClusterPeer sender, PeerHandshake said) {
         String account = said.text("route_account");
         if (account.isEmpty()) {
             return; // an answer
@@ -442,14 +442,14 @@ public final class Routes {
     }
 
     /** This server says something else of itself from now on: tells all others. Any thread. */
-    public void inform(UnaryOperator<PeerInfo> change) {
+    public void inform(UnaryOperator<PeerHandshake> change) {
         info.updateAndGet(change);
         owner.run(() -> allPeers()
                 .forEach(peer -> peer.routes().stream().findFirst().ifPresent(route -> route.tell(introduction()))));
     }
 
     /** Tells all others of something that is not about this server. Any thread. */
-    public void tell(PeerInfo news) {
+    public void tell(PeerHandshake news) {
         owner.run(() ->
                 allPeers().forEach(peer -> peer.routes().stream().findFirst().ifPresent(route -> route.tell(news))));
     }
@@ -488,7 +488,7 @@ public final class Routes {
     public List<RouteFigures> figures(boolean withSubscriptions) {
         List<RouteFigures> figures = new ArrayList<>();
         for (Route route : open) {
-            PeerInfo said = route.peer();
+            PeerHandshake said = route.peer();
             if (said != null) {
                 figures.add(route.figures(said, withSubscriptions));
             }

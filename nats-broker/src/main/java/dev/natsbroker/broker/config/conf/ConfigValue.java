@@ -111,7 +111,7 @@ public final class ConfigValue {
 
     /** What is wrong with this text as a name or a secret that somebody types: characters that look like others, or like none; or null. */
     public @Nullable String misreadInLogin() {
-        return Misread.inLogin(string());
+        return ConfusableCharacters.inLogin(string());
     }
 
     /** The text; throws {@link ConfigException} for another type. */

@@ -131,8 +131,8 @@ final class Source {
     void requirePlain() {
         for (int at = start; hasSeenUnicode && at < offset; ) {
             int character = decode(text, at, text.length);
-            if (Misread.isLikely(character)) {
-                throw errorAt(at, Misread.outsideQuotes(character));
+            if (ConfusableCharacters.isLikely(character)) {
+                throw errorAt(at, ConfusableCharacters.outsideQuotes(character));
             }
             at += width(character, text, at);
         }
@@ -140,7 +140,7 @@ final class Source {
 
     /** An error about a character that cannot stand here, which names it if it is easily taken for another one. */
     ConfigException unexpected(int character, String reason) {
-        return Misread.isLikely(character) ? errorAt(offset - width, Misread.outsideQuotes(character)) : error(reason);
+        return ConfusableCharacters.isLikely(character) ? errorAt(offset - width, ConfusableCharacters.outsideQuotes(character)) : error(reason);
     }
 
     /** Fails if the item so far, which began with a plain quote, has a line that ends with a curly one. */
@@ -152,8 +152,8 @@ final class Source {
         int lastAt = start;
         for (int at = start; at < offset; ) {
             int character = decode(text, at, text.length);
-            if (character == '\n' && Misread.isCurlyQuote(last)) {
-                throw errorAt(lastAt, Misread.endOfText(last));
+            if (character == '\n' && ConfusableCharacters.isCurlyQuote(last)) {
+                throw errorAt(lastAt, ConfusableCharacters.endOfText(last));
             }
             if (!Characters.isSpace(character) && ",;]}".indexOf(character) < 0) {
                 last = character;

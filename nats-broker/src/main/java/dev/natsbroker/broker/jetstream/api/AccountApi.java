@@ -5,8 +5,8 @@ import dev.natsbroker.broker.jetstream.engine.AccountResources;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StorageUsage;
 import dev.natsbroker.broker.jetstream.info.AccountInfo;
-import dev.natsbroker.broker.jetstream.info.AccountLimits;
 import dev.natsbroker.broker.jetstream.info.AccountTier;
+import dev.natsbroker.broker.jetstream.info.JetStreamAccountLimits;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Tells an account what it uses and may use. Called on the control lane. */
 final class AccountApi {
     /** What stands in the place of an account's limits if each tier has its own, and of those of a tier that it has lost. */
-    private static final AccountLimits OF_TIERS = new AccountLimits(0, 0, 0, 0, 0, 0, 0, false);
+    private static final JetStreamAccountLimits OF_TIERS = new JetStreamAccountLimits(0, 0, 0, 0, 0, 0, 0, false);
 
     private static final List<String> TIERS = List.of("R1", "R2", "R3", "R4", "R5");
 
@@ -37,7 +37,7 @@ final class AccountApi {
     /** What streams of an account use, to be shown beside their limits. */
     interface Meter {
         /** @param tier the name of a tier, or null for all streams */
-        AccountTier read(@Nullable String tier, AccountLimits limits);
+        AccountTier read(@Nullable String tier, JetStreamAccountLimits limits);
     }
 
     private CompletionStage<ApiResponse> info(ApiRequest request) {
@@ -72,13 +72,13 @@ final class AccountApi {
     }
 
     /** All streams of a lone server belong to the tier of those with one replica. */
-    private static AccountTier tier(String name, JetStreamAccount account, AccountLimits limits) {
+    private static AccountTier tier(String name, JetStreamAccount account, JetStreamAccountLimits limits) {
         return name.equals(JetStreamAccountOptions.TIER)
                 ? used(account, limits)
                 : new AccountTier(0, 0, 0, 0, 0, 0, limits);
     }
 
-    private static AccountTier used(JetStreamAccount account, AccountLimits limits) {
+    private static AccountTier used(JetStreamAccount account, JetStreamAccountLimits limits) {
         AccountResources resources = account.resources();
         StorageUsage usage = resources.usage();
         return new AccountTier(
@@ -91,8 +91,8 @@ final class AccountApi {
                 limits);
     }
 
-    private static AccountLimits limits(JetStreamAccountOptions limits) {
-        return new AccountLimits(
+    private static JetStreamAccountLimits limits(JetStreamAccountOptions limits) {
+        return new JetStreamAccountLimits(
                 limits.maxMemoryBytes(),
                 limits.maxFileBytes(),
                 limits.maxStreams(),

@@ -6,9 +6,9 @@ import dev.natsbroker.broker.message.Message;
 /** Brings the requests of one account to the API. Called on the control lane. */
 final class AccountReceiver implements LaneReceiver {
     private final JetStreamApi api;
-    private final ServedAccount account;
+    private final ApiAccount account;
 
-    AccountReceiver(JetStreamApi api, ServedAccount account) {
+    AccountReceiver(JetStreamApi api, ApiAccount account) {
         this.api = api;
         this.account = account;
     }

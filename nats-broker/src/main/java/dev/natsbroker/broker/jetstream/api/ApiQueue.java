@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.api;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.jetstream.info.ApiBacklog;
 import dev.natsbroker.broker.lane.Lane;
-import dev.natsbroker.broker.message.MessageOrigin;
+import dev.natsbroker.broker.message.MessageSender;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.IdentityHashMap;
@@ -109,7 +109,7 @@ final class ApiQueue {
 
     /** Takes a request, which begins now or later; returns whether there was room for it. */
     boolean offer(ApiEndpoint endpoint, ApiRequest request) {
-        MessageOrigin origin = request.origin();
+        MessageSender origin = request.origin();
         Object key = origin == null ? this : origin;
         Sender sender = senders.get(key);
         boolean isInfo = endpoint.isInfo();

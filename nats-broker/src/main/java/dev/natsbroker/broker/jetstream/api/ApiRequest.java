@@ -10,7 +10,7 @@ import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.GoJsonReader;
 import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.message.MessageOrigin;
+import dev.natsbroker.broker.message.MessageSender;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -32,18 +32,18 @@ final class ApiRequest {
     private static final String REQUEST_INFO = "Nats-Request-Info";
     private static final String REQUIRED_LEVEL = "Nats-Required-Api-Level";
 
-    private final ServedAccount served;
-    private final ServedAccount answers;
+    private final ApiAccount served;
+    private final ApiAccount answers;
     private final String subject;
     private final String[] tokens;
     private final byte[] reply;
     private final byte[] headers;
     private final byte[] body;
-    private final @Nullable MessageOrigin origin;
+    private final @Nullable MessageSender origin;
     private final CompletableFuture<Integer> answerBytes = new CompletableFuture<>();
     private @Nullable CompletableFuture<ClientInfo> client;
 
-    ApiRequest(ServedAccount served, Message message) {
+    ApiRequest(ApiAccount served, Message message) {
         byte[] bytes = message.buffer();
         int payload = message.bodyOffset() + message.headersLength();
         this.served = served;
@@ -57,7 +57,7 @@ final class ApiRequest {
     }
 
     /** The same request, asked by {@code asking}, by way of the account that it came in. */
-    private ApiRequest(ServedAccount asking, ApiRequest request) {
+    private ApiRequest(ApiAccount asking, ApiRequest request) {
         this.served = asking;
         this.answers = request.served;
         this.subject = request.subject;
@@ -69,7 +69,7 @@ final class ApiRequest {
     }
 
     /** The same request, as one of the account {@code asking}; the answer goes the way that the request came. */
-    ApiRequest askedBy(ServedAccount asking) {
+    ApiRequest askedBy(ApiAccount asking) {
         return new ApiRequest(asking, this);
     }
 
@@ -97,12 +97,12 @@ final class ApiRequest {
     }
 
     /** The account that asks, with the way to it. */
-    ServedAccount served() {
+    ApiAccount served() {
         return served;
     }
 
     /** The account in which the answer is published. */
-    ServedAccount answers() {
+    ApiAccount answers() {
         return answers;
     }
 
@@ -162,7 +162,7 @@ final class ApiRequest {
 
     /** Who asks, null if that is not known. */
     @Nullable
-    MessageOrigin origin() {
+    MessageSender origin() {
         return origin;
     }
 

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
-import dev.natsbroker.broker.jetstream.cluster.StreamInquiries;
+import dev.natsbroker.broker.jetstream.cluster.StreamQueries;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.Utf8Order;
@@ -50,7 +50,7 @@ final class CatalogApi {
         return ClusterEndpoints.memberOf(node).meta();
     }
 
-    private StreamInquiries inquiries() {
+    private StreamQueries inquiries() {
         return ClusterEndpoints.memberOf(node).inquiries();
     }
 
@@ -129,11 +129,11 @@ final class CatalogApi {
 
     CompletionStage<ApiResponse> names(ApiRequest request) {
         return CompletableFuture.completedFuture(StreamListApi.names(
-                page(request, Page.NAMES), stream -> stream.config().name()));
+                page(request, ListPage.NAMES), stream -> stream.config().name()));
     }
 
     CompletionStage<ApiResponse> list(ApiRequest request) {
-        Page<StreamRecord> page = page(request, Page.INFOS)
+        ListPage<StreamRecord> page = page(request, ListPage.INFOS)
                 .upTo(
                         StreamListApi.SUBJECTS_MAX,
                         stream -> stream.config().subjects().size());
@@ -150,7 +150,7 @@ final class CatalogApi {
 
     /** A stream whose servers are offline is both shown and missing, as with nats-server. */
     private static ApiResponse listOf(
-            Page<StreamRecord> page, Map<String, String> infos, Map<String, String> offline, ClusterMember member) {
+            ListPage<StreamRecord> page, Map<String, String> infos, Map<String, String> offline, ClusterMember member) {
         StringJoiner shown = new StringJoiner(",", "\"streams\":[", "]");
         List<String> missing = new ArrayList<>();
         for (StreamRecord stream : page.items()) {
@@ -172,15 +172,15 @@ final class CatalogApi {
                 .build();
     }
 
-    private Page<StreamRecord> page(ApiRequest request, int limit) {
-        Page.Request wanted = request.readIfJson(Page.Request.OF_STREAMS, new Page.Request());
+    private ListPage<StreamRecord> page(ApiRequest request, int limit) {
+        ListPage.Request wanted = request.readIfJson(ListPage.Request.OF_STREAMS, new ListPage.Request());
         String account = request.account().name();
         List<StreamRecord> streams = new ArrayList<>(
                 wanted.subject().isEmpty()
                         ? meta().catalog().streamsOf(account)
                         : meta().catalog().overlapping(account, List.of(wanted.subject())));
         streams.sort(Comparator.comparing(stream -> stream.config().name(), Utf8Order.INSTANCE));
-        return Page.of(streams, wanted.offset(), limit);
+        return ListPage.of(streams, wanted.offset(), limit);
     }
 
     CompletionStage<ApiResponse> accountInfo(ApiRequest request) {

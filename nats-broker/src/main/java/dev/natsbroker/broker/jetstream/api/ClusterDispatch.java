@@ -7,8 +7,8 @@ import dev.natsbroker.broker.jetstream.meta.MetaGroup;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
-import dev.natsbroker.broker.jetstream.peer.Attempts;
-import dev.natsbroker.broker.jetstream.peer.Roster;
+import dev.natsbroker.broker.jetstream.peer.LivePeers;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -87,7 +87,7 @@ final class ClusterDispatch {
         if (member == null) {
             return Leader.NONE;
         }
-        Roster roster = member.meta().roster();
+        LivePeers roster = member.meta().roster();
         StreamRecord stream = streamOf(endpoint, request);
         if (stream == null) {
             boolean isOwn = member.meta().group().isLeader() || endpoint.scope() == ApiEndpoint.Scope.SERVER;
@@ -116,7 +116,7 @@ final class ClusterDispatch {
         ApiHandler handler = endpoint.handler().arrived(request);
         queue.accept(
                 endpoint.answeredBy(same ->
-                        leaderFor(endpoint, same) == Leader.SELF ? handler.handle(same) : Attempts.unavailable()),
+                        leaderFor(endpoint, same) == Leader.SELF ? handler.handle(same) : Retries.unavailable()),
                 request);
     }
 
@@ -154,7 +154,7 @@ final class ClusterDispatch {
                 .after(
                         SUCCESSOR_PATIENCE,
                         context.lane(),
-                        () -> queue.accept(endpoint.answeredBy(same -> Attempts.unavailable()), request));
+                        () -> queue.accept(endpoint.answeredBy(same -> Retries.unavailable()), request));
     }
 
     private Duration patienceFor(@Nullable StreamRecord stream) {
@@ -165,7 +165,7 @@ final class ClusterDispatch {
     }
 
     private boolean isOffline(StreamRecord stream) {
-        Roster roster = ClusterEndpoints.memberOf(node).meta().roster();
+        LivePeers roster = ClusterEndpoints.memberOf(node).meta().roster();
         return stream.site().isOfflineIn(roster);
     }
 
@@ -185,10 +185,10 @@ final class ClusterDispatch {
                         ? ClusterEndpoints.memberOf(node).inquiries().infoOfReplica(stream)
                         : null;
         return info == null
-                ? Attempts.unavailable()
+                ? Retries.unavailable()
                 : info.thenApplyAsync(
                         shown -> ApiResponse.of(endpoint.type())
-                                .members(Page.ZERO)
+                                .members(ListPage.ZERO)
                                 .inline(shown.info())
                                 .build(),
                         context.lane());

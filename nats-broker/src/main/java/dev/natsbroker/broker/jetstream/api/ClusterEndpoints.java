@@ -54,7 +54,7 @@ final class ClusterEndpoints {
                     case "STREAM.INFO.*" ->
                         single.answeredBy(request -> new StreamApi(context)
                                 .info(request, memberOf(node).catalogInfos().alternatesOf(single.streamOf(request))));
-                    case "STREAM.MSG.GET.*" -> single.answeredBy(new ConfirmedRead(node, single));
+                    case "STREAM.MSG.GET.*" -> single.answeredBy(new LinearizableRead(node, single));
                     default -> single;
                 })
                 .toList();

@@ -37,10 +37,10 @@ final class ConsumerApi {
     List<ApiEndpoint> endpoints() {
         return List.of(
                 ApiEndpoint.of("CONSUMER.NAMES.*", "consumer_names_response", this::names)
-                        .alwaysWith(Page.ZERO + ",\"consumers\":[]")
+                        .alwaysWith(ListPage.ZERO + ",\"consumers\":[]")
                         .weighing(ApiEndpoint.MEDIUM),
                 ApiEndpoint.of("CONSUMER.LIST.*", "consumer_list_response", this::list)
-                        .alwaysWith(Page.ZERO + ",\"consumers\":[]")
+                        .alwaysWith(ListPage.ZERO + ",\"consumers\":[]")
                         .weighing(ApiEndpoint.HEAVY),
                 ApiEndpoint.of("CONSUMER.INFO.*.*", "consumer_info_response", this::info)
                         .unguarded(),
@@ -54,9 +54,9 @@ final class ConsumerApi {
     }
 
     private CompletionStage<ApiResponse> names(ApiRequest request) {
-        Page.Request wanted = request.readIfJson(Page.Request.OF_CONSUMERS, new Page.Request());
+        ListPage.Request wanted = request.readIfJson(ListPage.Request.OF_CONSUMERS, new ListPage.Request());
         return stream(request)
-                .ask(consumers -> consumers.whenShown(page(consumers, wanted, Page.NAMES)))
+                .ask(consumers -> consumers.whenShown(page(consumers, wanted, ListPage.NAMES)))
                 .thenCompose(page -> page)
                 .thenApplyAsync(
                         page -> ApiResponse.of("consumer_names_response")
@@ -70,22 +70,22 @@ final class ConsumerApi {
                         context.lane());
     }
 
-    private static Page<ConsumerEntry> page(StreamConsumers consumers, Page.Request wanted, int limit) {
+    private static ListPage<ConsumerEntry> page(StreamConsumers consumers, ListPage.Request wanted, int limit) {
         List<ConsumerEntry> visible = consumers.all().stream()
                 .filter(consumer -> !consumer.config().direct())
                 .toList();
-        return Page.of(visible, wanted.offset(), limit);
+        return ListPage.of(visible, wanted.offset(), limit);
     }
 
     private CompletionStage<ApiResponse> list(ApiRequest request) {
-        Page.Request wanted = request.readIfJson(Page.Request.OF_CONSUMERS, new Page.Request());
+        ListPage.Request wanted = request.readIfJson(ListPage.Request.OF_CONSUMERS, new ListPage.Request());
         return stream(request)
                 .ask(consumers -> {
-                    Page<ConsumerEntry> page = page(consumers, wanted, Page.INFOS);
+                    ListPage<ConsumerEntry> page = page(consumers, wanted, ListPage.INFOS);
                     List<ConsumerInfo> infos = new ArrayList<>();
                     page.items().forEach(consumer -> infos.add(consumer.info(consumer.config())));
                     return consumers.whenShown(
-                            page.items(), new Page<>(infos, page.total(), page.offset(), page.limit()));
+                            page.items(), new ListPage<>(infos, page.total(), page.offset(), page.limit()));
                 })
                 .thenCompose(page -> page)
                 .thenApplyAsync(

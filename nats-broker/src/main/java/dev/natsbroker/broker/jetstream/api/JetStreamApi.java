@@ -31,12 +31,12 @@ public final class JetStreamApi {
     private final Function<Account, Publisher> publishers;
     private final ApiTable table;
     private final SystemApi system;
-    private final Map<String, ServedAccount> served = new ConcurrentHashMap<>();
+    private final Map<String, ApiAccount> served = new ConcurrentHashMap<>();
     private final ApiQueue queue;
     private final ApiTable systemTable;
     private final @Nullable ClusterDispatch cluster;
     private final RequestReports reports;
-    private @Nullable ServedAccount systemAccount;
+    private @Nullable ApiAccount systemAccount;
     private long dropped;
 
     /**
@@ -65,15 +65,15 @@ public final class JetStreamApi {
 
     /** Serves an account with JetStream. */
     public void serve(Account core, JetStreamAccount account) {
-        serve(new ServedAccount(context, core, account, publishers.apply(core), reports));
+        serve(new ApiAccount(context, core, account, publishers.apply(core), reports));
     }
 
     /** Tells an account that it has no JetStream. */
     public void serveWithout(Account core) {
-        serve(new ServedAccount(context, core, null, publishers.apply(core), reports));
+        serve(new ApiAccount(context, core, null, publishers.apply(core), reports));
     }
 
-    private void serve(ServedAccount account) {
+    private void serve(ApiAccount account) {
         context.lane().requireCurrent();
         stopServing(account.name());
         served.put(account.name(), account);
@@ -90,13 +90,13 @@ public final class JetStreamApi {
 
     /** Whether an account is served, and has JetStream. */
     public boolean serves(Account core) {
-        ServedAccount account = served.get(core.name());
+        ApiAccount account = served.get(core.name());
         return account != null && account.account() != null;
     }
 
     /** Serves an account no more. */
     public void stopServing(String accountName) {
-        ServedAccount account = served.remove(accountName);
+        ApiAccount account = served.remove(accountName);
         if (account != null) {
             account.unsubscribeAll();
         }
@@ -106,7 +106,7 @@ public final class JetStreamApi {
     public ApiStats stats() {
         long total = 0;
         long errors = 0;
-        for (ServedAccount account : served.values()) {
+        for (ApiAccount account : served.values()) {
             total += account.total();
             errors += account.errors();
         }
@@ -121,18 +121,18 @@ public final class JetStreamApi {
 
     /** How many requests of an account were answered; any thread may ask. */
     public long total(String accountName) {
-        ServedAccount account = served.get(accountName);
+        ApiAccount account = served.get(accountName);
         return account == null ? 0 : account.total();
     }
 
     /** How many of them with an error; any thread may ask. */
     public long errors(String accountName) {
-        ServedAccount account = served.get(accountName);
+        ApiAccount account = served.get(accountName);
         return account == null ? 0 : account.errors();
     }
 
     private @Nullable JetStreamAccount accountNamed(String name) {
-        ServedAccount account = served.get(name);
+        ApiAccount account = served.get(name);
         return account == null ? null : account.account();
     }
 
@@ -147,7 +147,7 @@ public final class JetStreamApi {
             context.log().warn("JetStream API queue limit reached, dropped " + dropped + " requests");
             dropped = 0;
             served.values().stream()
-                    .filter(ServedAccount::isSystem)
+                    .filter(ApiAccount::isSystem)
                     .forEach(system -> system.advisories().publish(advisory));
         }
     }
@@ -168,7 +168,7 @@ public final class JetStreamApi {
             takeOfSystem(request);
             return;
         }
-        ServedAccount asking = served.get(requester);
+        ApiAccount asking = served.get(requester);
         // In a cluster the same request arrives in its own account as well, if that has JetStream.
         if (asking != null && !asking.isSystem() && (cluster == null || asking.account() == null)) {
             take(request.askedBy(asking));
@@ -249,7 +249,7 @@ public final class JetStreamApi {
             answer(
                     request,
                     response == null
-                            ? entry.endpoint().failure(Failures.errorOf(failure, request, context.log()))
+                            ? entry.endpoint().failure(ApiErrors.errorOf(failure, request, context.log()))
                             : response);
         } finally {
             queue.finished(entry, request.served().publisher().takeStallNanos());
@@ -260,7 +260,7 @@ public final class JetStreamApi {
         if (response.json().length == 0) {
             return;
         }
-        ServedAccount account = request.served();
+        ApiAccount account = request.served();
         if (request.reply().length > 0) {
             request.answers().publish(request.reply(), response.headers(), response.json());
         }
@@ -271,7 +271,7 @@ public final class JetStreamApi {
     }
 
     private void audit(ApiRequest request, ApiResponse response) {
-        ServedAccount account = request.served();
+        ApiAccount account = request.served();
         if (account.advisories().isWanted(ApiAudit.SUBJECT)) {
             request.advise(client -> new ApiAudit(
                     context.serverName(),

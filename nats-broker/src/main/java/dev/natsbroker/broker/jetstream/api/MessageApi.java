@@ -57,10 +57,10 @@ final class MessageApi {
                 return CompletableFuture.completedFuture(message);
             }
             request.answerBytes().complete(message.headers().length + message.payload().length);
-            return Durable.after(stream, message);
+            return DurableReplies.after(stream, message);
         } catch (JetStreamException e) {
             request.answerBytes().complete(0);
-            return Durable.after(stream, e).thenApply(refusal -> {
+            return DurableReplies.after(stream, e).thenApply(refusal -> {
                 throw refusal;
             });
         }
@@ -92,7 +92,7 @@ final class MessageApi {
         return account.require(request.token(STREAM))
                 .ask(consumers -> {
                     consumers.stream().operations().delete(what.sequence, !what.noErase);
-                    return Durable.after(consumers.stream(), true);
+                    return DurableReplies.after(consumers.stream(), true);
                 })
                 .thenCompose(durable -> durable)
                 .thenApply(done -> StreamApi.success("stream_msg_delete_response"));

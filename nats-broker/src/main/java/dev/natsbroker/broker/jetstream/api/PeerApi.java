@@ -10,7 +10,7 @@ import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
-import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -78,7 +78,7 @@ final class PeerApi {
         String server = wanted.serverAmong(stream.site().servers(), JetStreamError.CLUSTER_PEER_NOT_MEMBER);
         return moves().withinCluster(stream.key(), Set.of(server))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        Attempts.causeOf(failure) instanceof JetStreamException refusal
+                        Retries.causeOf(failure) instanceof JetStreamException refusal
                                         && refusal.error().is(JetStreamError.CLUSTER_NO_PEERS)
                                 ? JetStreamError.PEER_REMAP.toException()
                                 : failure));

@@ -6,7 +6,7 @@ import dev.natsbroker.broker.events.ClientInfo;
 import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.cluster.RequestClients;
-import dev.natsbroker.broker.message.MessageOrigin;
+import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.OutboundMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +37,7 @@ final class RequestReports {
     }
 
     /** A request of an account has arrived, whichever server answers it. */
-    void arrived(ApiRequest request, @Nullable ServedAccount system) {
+    void arrived(ApiRequest request, @Nullable ApiAccount system) {
         RequestClients clients = clients();
         if (clients != null && request.origin() != null && isAdvised(request)) {
             clients.keep(keyOf(request), knownHere(request));
@@ -84,7 +84,7 @@ final class RequestReports {
     }
 
     private ClientInfo knownHere(ApiRequest request) {
-        MessageOrigin origin = request.origin();
+        MessageSender origin = request.origin();
         RequestClients clients = clients();
         String account = request.served().name();
         return origin == null

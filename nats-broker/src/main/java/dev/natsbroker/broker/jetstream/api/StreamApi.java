@@ -36,7 +36,7 @@ final class StreamApi {
                 ApiEndpoint.of("STREAM.CREATE.*", "stream_create_response", this::create),
                 ApiEndpoint.of("STREAM.UPDATE.*", "stream_update_response", this::update),
                 ApiEndpoint.of("STREAM.INFO.*", "stream_info_response", request -> info(request, List.of()))
-                        .alwaysWith(Page.ZERO),
+                        .alwaysWith(ListPage.ZERO),
                 ApiEndpoint.of("STREAM.DELETE.*", "stream_delete_response", this::delete),
                 ApiEndpoint.of("STREAM.PURGE.*", "stream_purge_response", this::purge)
                         .alwaysWith("\"purged\":0"));
@@ -130,11 +130,11 @@ final class StreamApi {
             StreamInfo info, SubjectCounts subjects, DeletedSequences deleted, long offset) {
         if (subjects.isEmpty()) {
             return ApiResponse.of("stream_info_response")
-                    .members(Page.ZERO)
+                    .members(ListPage.ZERO)
                     .inline(StreamInfos.withDetails(info, Map.of(), deleted.first()))
                     .build();
         }
-        Page<Integer> page = subjects.page(offset, SUBJECTS_MAX);
+        ListPage<Integer> page = subjects.page(offset, SUBJECTS_MAX);
         return ApiResponse.of("stream_info_response")
                 .members(page.members())
                 .inline(StreamInfos.withDetails(info, subjects.of(page.items()), deleted.first()))

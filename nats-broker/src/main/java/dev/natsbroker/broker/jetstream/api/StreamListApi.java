@@ -27,10 +27,10 @@ final class StreamListApi {
     List<ApiEndpoint> endpoints() {
         return List.of(
                 ApiEndpoint.of("STREAM.NAMES", "stream_names_response", this::names)
-                        .alwaysWith(Page.ZERO + ",\"streams\":null")
+                        .alwaysWith(ListPage.ZERO + ",\"streams\":null")
                         .weighing(ApiEndpoint.MEDIUM),
                 ApiEndpoint.of("STREAM.LIST", "stream_list_response", this::list)
-                        .alwaysWith(Page.ZERO + ",\"streams\":null")
+                        .alwaysWith(ListPage.ZERO + ",\"streams\":null")
                         .weighing(ApiEndpoint.HEAVY));
     }
 
@@ -38,9 +38,9 @@ final class StreamListApi {
      * The streams of this moment, once it is durable which there are. What is decided later does not count: it may not be durable when the
      * answer is sent.
      */
-    private static CompletionStage<Page<StreamEntry>> page(ApiRequest request, int limit) {
+    private static CompletionStage<ListPage<StreamEntry>> page(ApiRequest request, int limit) {
         JetStreamAccount account = request.account();
-        Page.Request wanted = request.readIfJson(Page.Request.OF_STREAMS, new Page.Request());
+        ListPage.Request wanted = request.readIfJson(ListPage.Request.OF_STREAMS, new ListPage.Request());
         SubjectSet subject = SubjectSet.of(List.of(wanted.subject()));
         List<StreamEntry> streams = account.streams().stream()
                 .filter(entry -> wanted.subject().isEmpty() || entry.subjects().overlaps(subject))
@@ -48,15 +48,15 @@ final class StreamListApi {
         return account.settled().thenApply(settled -> {
             List<StreamEntry> made =
                     streams.stream().filter(entry -> !entry.wasNeverMade()).toList();
-            return Page.of(made, wanted.offset(), limit);
+            return ListPage.of(made, wanted.offset(), limit);
         });
     }
 
     private CompletionStage<ApiResponse> names(ApiRequest request) {
-        return page(request, Page.NAMES).thenApply(page -> names(page, StreamEntry::name));
+        return page(request, ListPage.NAMES).thenApply(page -> names(page, StreamEntry::name));
     }
 
-    static <T> ApiResponse names(Page<T> page, Function<T, String> nameOf) {
+    static <T> ApiResponse names(ListPage<T> page, Function<T, String> nameOf) {
         List<String> names = page.items().stream().map(nameOf).toList();
         ApiResponse.Builder response = ApiResponse.of("stream_names_response").members(page.members());
         return (names.isEmpty() ? response.members("\"streams\":null") : response.member("streams", names)).build();
@@ -64,12 +64,12 @@ final class StreamListApi {
 
     private CompletionStage<ApiResponse> list(ApiRequest request) {
         Map<String, String> offline = request.account().offline();
-        return page(request, Page.INFOS).thenCompose(page -> list(page, page.offset() == 0 ? offline : Map.of()));
+        return page(request, ListPage.INFOS).thenCompose(page -> list(page, page.offset() == 0 ? offline : Map.of()));
     }
 
-    private CompletionStage<ApiResponse> list(Page<StreamEntry> streams, Map<String, String> offline) {
+    private CompletionStage<ApiResponse> list(ListPage<StreamEntry> streams, Map<String, String> offline) {
         // A page of streams with very many subjects would be larger than what may wait for a client.
-        Page<StreamEntry> page =
+        ListPage<StreamEntry> page =
                 streams.upTo(SUBJECTS_MAX, entry -> entry.config().subjects().size());
         List<CompletableFuture<Optional<StreamInfo>>> infos =
                 page.items().stream().map(StreamListApi::infoIfThere).toList();

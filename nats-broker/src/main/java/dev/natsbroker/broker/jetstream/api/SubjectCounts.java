@@ -45,12 +45,12 @@ final class SubjectCounts implements SubjectTotals {
     }
 
     /** The numbers of the subjects from {@code offset} on, in the order of their bytes. */
-    Page<Integer> page(long offset, int limit) {
+    ListPage<Integer> page(long offset, int limit) {
         List<Integer> sorted = IntStream.range(0, size)
                 .boxed()
                 .sorted((a, b) -> Arrays.compareUnsigned(text, start(a), ends[a], text, start(b), ends[b]))
                 .toList();
-        return Page.of(sorted, offset, limit);
+        return ListPage.of(sorted, offset, limit);
     }
 
     /** The subjects with these numbers, and how many messages they have. */

@@ -2,10 +2,10 @@ package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.meta.CatalogChange;
 import dev.natsbroker.broker.jetstream.meta.MetaGroup;
-import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.MetaEpoch;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.replication.GroupStatus;
 import java.util.concurrent.CompletableFuture;
 
@@ -21,10 +21,10 @@ final class CatalogFetch {
     private final ClusterContext cluster;
     private final StoreIdentity identity;
     private final MetaGroup meta;
-    private final Seat seat;
+    private final GroupMembership seat;
     private boolean isFetching;
 
-    CatalogFetch(ClusterContext cluster, StoreIdentity identity, MetaGroup meta, Seat seat) {
+    CatalogFetch(ClusterContext cluster, StoreIdentity identity, MetaGroup meta, GroupMembership seat) {
         this.cluster = cluster;
         this.identity = identity;
         this.meta = meta;
@@ -36,7 +36,7 @@ final class CatalogFetch {
                 CATALOG,
                 epoch -> epoch == identity.epoch().id()
                         ? CompletableFuture.completedFuture(meta.snapshot())
-                        : Attempts.unavailable());
+                        : Retries.unavailable());
     }
 
     /** Called about once a second. */

@@ -4,7 +4,7 @@ import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.info.StreamAlternate;
 import dev.natsbroker.broker.jetstream.info.StreamInfo;
 import dev.natsbroker.broker.jetstream.info.StreamState;
-import dev.natsbroker.broker.jetstream.meta.Site;
+import dev.natsbroker.broker.jetstream.meta.Assignment;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
@@ -48,7 +48,7 @@ public final class CatalogInfos {
 
     /** The info of a stream whose servers are all offline: nobody knows what it holds. */
     public StreamInfo ofOffline(StreamRecord stream) {
-        Site site = stream.site();
+        Assignment site = stream.site();
         ClusterInfo servers = new ClusterInfo(
                 cluster.catalog().clusterOf(site),
                 "",

@@ -1,20 +1,20 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.engine.JetStream;
-import dev.natsbroker.broker.jetstream.engine.StreamCopy;
 import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
 import dev.natsbroker.broker.jetstream.engine.StreamHosting;
+import dev.natsbroker.broker.jetstream.engine.StreamReplica;
+import dev.natsbroker.broker.jetstream.meta.Assignment;
 import dev.natsbroker.broker.jetstream.meta.Catalog;
 import dev.natsbroker.broker.jetstream.meta.MetaGroup;
-import dev.natsbroker.broker.jetstream.meta.Site;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.BootstrapRecord;
 import dev.natsbroker.broker.jetstream.peer.Call;
-import dev.natsbroker.broker.jetstream.peer.Charter;
-import dev.natsbroker.broker.jetstream.peer.Pace;
-import dev.natsbroker.broker.jetstream.peer.Roster;
+import dev.natsbroker.broker.jetstream.peer.ClusterClock;
+import dev.natsbroker.broker.jetstream.peer.LivePeers;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.runtime.ServerLog;
@@ -40,10 +40,10 @@ record ClusterContext(
         JetStream engine,
         StreamHosting hosting,
         ClusterParts parts,
-        Charter charter,
+        BootstrapRecord charter,
         ReplicaContext replicas,
         Catalog catalog,
-        Roster roster) {
+        LivePeers roster) {
 
     String self() {
         return replicas.self();
@@ -57,12 +57,12 @@ record ClusterContext(
         return replicas.log();
     }
 
-    Pace pace() {
+    ClusterClock pace() {
         return parts.pace();
     }
 
-    Attempts attempts() {
-        return new Attempts(pace(), control());
+    Retries attempts() {
+        return new Retries(pace(), control());
     }
 
     /** Holds the folders of the groups. */
@@ -71,12 +71,12 @@ record ClusterContext(
     }
 
     /** What a store notes as its {@link StreamDefinition#assignment}. */
-    String assignment(Site site) {
+    String assignment(Assignment site) {
         return charter.id() + '/' + site.copy();
     }
 
     /** What a store at a site is made with. */
-    StreamDefinition definitionOf(StreamRecord stream, Site site) {
+    StreamDefinition definitionOf(StreamRecord stream, Assignment site) {
         return new StreamDefinition(stream.account(), stream.created(), stream.config(), assignment(site));
     }
 
@@ -86,7 +86,7 @@ record ClusterContext(
             throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
         }
         for (StreamRecord stream : catalog.streams()) {
-            for (Site site : stream.sites()) {
+            for (Assignment site : stream.sites()) {
                 if (site.copy() == copy) {
                     return definitionOf(stream, site);
                 }
@@ -94,11 +94,11 @@ record ClusterContext(
         }
         // The stream was deleted or has moved. Its store has to be there until the group's leader has logged that.
         StreamConfig config = StreamConfig.builder().name("deleted-" + copy).build();
-        return new StreamDefinition("", Instant.EPOCH, config, assignment(new Site(copy, Site.NO_GROUP, List.of())));
+        return new StreamDefinition("", Instant.EPOCH, config, assignment(new Assignment(copy, Assignment.NO_GROUP, List.of())));
     }
 
     /** The number under which this cluster knows a copy; 0 if it does not. */
-    long numberOf(StreamCopy copy) {
+    long numberOf(StreamReplica copy) {
         String assignment = copy.assignment();
         return assignment.startsWith(charter.id() + '/')
                 ? Long.parseLong(assignment.substring(charter.id().length() + 1))
@@ -110,7 +110,7 @@ record ClusterContext(
     }
 
     <Q, A> CompletableFuture<A> ask(@Nullable String server, Call<Q, A> call, Q question) {
-        return server == null ? Attempts.unavailable() : replicas.calls().ask(server, call, question, control());
+        return server == null ? Retries.unavailable() : replicas.calls().ask(server, call, question, control());
     }
 
     <Q, A> CompletableFuture<A> askMetaLeader(Call<Q, A> call, Q question) {

@@ -29,7 +29,7 @@ record ClusterInfos(ClusterContext cluster) {
     }
 
     /** The name that clients see: in the form of nats-server's, and the same for all streams of the group. */
-    static String nameOf(Seat seat) {
+    static String nameOf(GroupMembership seat) {
         return seat.group().id() == MetaGroup.ID
                 ? "_meta_"
                 : "S-R" + seat.group().servers().size() + "F-" + seat.status().group();
@@ -40,7 +40,7 @@ record ClusterInfos(ClusterContext cluster) {
     }
 
     /** @param since when this server became the leader; null if it is none */
-    ClusterInfo ofGroup(StreamKey key, Seat seat, @Nullable Instant since) {
+    ClusterInfo ofGroup(StreamKey key, GroupMembership seat, @Nullable Instant since) {
         String leader = since != null
                 ? cluster.self()
                 : Objects.requireNonNullElse(
@@ -55,7 +55,7 @@ record ClusterInfos(ClusterContext cluster) {
     }
 
     /** A replica that follows the log may still lack older messages of one stream. */
-    private PeerInfo withMissing(PeerInfo peer, StreamKey key, Seat seat) {
+    private PeerInfo withMissing(PeerInfo peer, StreamKey key, GroupMembership seat) {
         StreamRecord stream = cluster.catalog().find(key);
         Long missing = stream == null
                 ? null

@@ -6,16 +6,16 @@ import dev.natsbroker.broker.jetstream.info.PeerInfo;
 import dev.natsbroker.broker.jetstream.meta.CatalogChange;
 import dev.natsbroker.broker.jetstream.meta.MetaContext;
 import dev.natsbroker.broker.jetstream.meta.MetaGroup;
+import dev.natsbroker.broker.jetstream.meta.MetaMaintenance;
 import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
 import dev.natsbroker.broker.jetstream.meta.ServerRecord;
 import dev.natsbroker.broker.jetstream.meta.StreamDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
-import dev.natsbroker.broker.jetstream.meta.Upkeep;
-import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.BootstrapRecord;
 import dev.natsbroker.broker.jetstream.peer.Call;
-import dev.natsbroker.broker.jetstream.peer.Charter;
 import dev.natsbroker.broker.jetstream.peer.ReplicaProgress;
-import dev.natsbroker.broker.jetstream.replica.Term;
+import dev.natsbroker.broker.jetstream.peer.Retries;
+import dev.natsbroker.broker.jetstream.replica.LeaderTerm;
 import dev.natsbroker.broker.replication.GroupStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,23 +35,23 @@ public final class ClusterMember implements MetaGroup.Listener {
     private final ClusterContext cluster;
     private final Runnable heartbeat;
     private final MetaContext meta;
-    private final Seat metaSeat;
+    private final GroupMembership metaSeat;
     private final MetaRescue metaRescue;
     private final MetaLeaderWatch metaWatch;
     private final CatalogFetch catalogFetch;
     private final PairRecovery pairs;
     private final StreamRescue streamRescue;
     private final StoreIdentity identity;
-    private final Upkeep upkeep;
-    private final Homes homes;
+    private final MetaMaintenance upkeep;
+    private final StreamOwners homes;
     private final Reconciler reconciler;
     private final Groups groups;
-    private final Leadership leadership;
-    private final AccountShares shares;
-    private final StreamInquiries inquiries;
+    private final LeadershipTransfer leadership;
+    private final ClusterAccountUsage shares;
+    private final StreamQueries inquiries;
     private final StreamStepDowns stepDowns;
     private final RequestClients clients;
-    private final ClusterSurvey survey;
+    private final ClusterMonitor survey;
     private boolean isRemoved;
     private boolean isClosed;
 
@@ -59,7 +59,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     ClusterMember(ClusterContext cluster, StoreIdentity identity, Runnable heartbeat) {
         this.cluster = cluster;
         this.heartbeat = heartbeat;
-        Charter charter = cluster.charter();
+        BootstrapRecord charter = cluster.charter();
         MetaGroup group = new MetaGroup(cluster.catalog(), cluster.control(), this);
         this.identity = identity;
         this.meta = new MetaContext(
@@ -73,22 +73,22 @@ public final class ClusterMember implements MetaGroup.Listener {
         this.metaWatch = new MetaLeaderWatch(cluster, metaSeat);
         this.catalogFetch = new CatalogFetch(cluster, identity, group, metaSeat);
         this.pairs = new PairRecovery(cluster, meta);
-        this.upkeep = new Upkeep(meta, charter, cluster.pace());
-        this.homes = new Homes(cluster);
+        this.upkeep = new MetaMaintenance(meta, charter, cluster.pace());
+        this.homes = new StreamOwners(cluster);
         this.reconciler = new Reconciler(cluster, homes, heartbeat);
         this.groups = new Groups(cluster, identity, homes, this::reviewStreams, this::reviewStream);
-        this.leadership = new Leadership(cluster, homes, group, metaSeat, this::reviewStreams);
-        this.shares = new AccountShares(cluster, groups);
-        this.inquiries = new StreamInquiries(cluster, homes, reconciler, groups);
+        this.leadership = new LeadershipTransfer(cluster, homes, group, metaSeat, this::reviewStreams);
+        this.shares = new ClusterAccountUsage(cluster, groups);
+        this.inquiries = new StreamQueries(cluster, homes, reconciler, groups);
         this.streamRescue = new StreamRescue(cluster, meta, groups);
         this.stepDowns = new StreamStepDowns(cluster, homes, leadership, inquiries, this::reviewStream);
         this.clients = new RequestClients(cluster);
-        this.survey = new ClusterSurvey(cluster, metaRescue, groups, homes, reconciler);
+        this.survey = new ClusterMonitor(cluster, metaRescue, groups, homes, reconciler);
     }
 
     void start() {
         cluster.answer(STARTED, new MoveDecisions(meta)::serverStarted);
-        cluster.answer(Adoption.ADOPT, new StreamDecisions(meta)::adopt);
+        cluster.answer(StreamAdoption.ADOPT, new StreamDecisions(meta)::adopt);
         cluster.answer(MoveTarget.ADVANCE, new MoveDecisions(meta)::advance);
         new MoveSource(cluster, homes).start();
         new InPlaceSource(cluster, homes, groups, this::reviewStream).start();
@@ -98,17 +98,17 @@ public final class ClusterMember implements MetaGroup.Listener {
         clients.start();
         streamRescue.start();
         catalogFetch.start();
-        cluster.answer(ReplicaStanding.CALL, this::standingIn);
+        cluster.answer(ReplicaRank.CALL, this::standingIn);
         metaSeat.open();
         fenceLocalStreams();
     }
 
-    private CompletableFuture<ReplicaStanding> standingIn(long group) {
+    private CompletableFuture<ReplicaRank> standingIn(long group) {
         Groups.Joined joined = groups.joined().get(group);
-        Seat seat = group == MetaGroup.ID ? metaSeat : joined == null ? null : joined.seat();
+        GroupMembership seat = group == MetaGroup.ID ? metaSeat : joined == null ? null : joined.seat();
         return seat == null || !seat.isOpen() || isClosed
-                ? Attempts.unavailable()
-                : CompletableFuture.completedFuture(ReplicaStanding.of(cluster.self(), identity.store(), seat));
+                ? Retries.unavailable()
+                : CompletableFuture.completedFuture(ReplicaRank.of(cluster.self(), identity.store(), seat));
     }
 
     private void fenceLocalStreams() {
@@ -128,7 +128,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     }
 
     /** Enters and removes servers. */
-    public Upkeep upkeep() {
+    public MetaMaintenance upkeep() {
         return upkeep;
     }
 
@@ -149,7 +149,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     }
 
     /** Hands over what this server leads. */
-    public Leadership leadership() {
+    public LeadershipTransfer leadership() {
         return leadership;
     }
 
@@ -159,7 +159,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     }
 
     /** Finds out about streams wherever they run. */
-    public StreamInquiries inquiries() {
+    public StreamQueries inquiries() {
         return inquiries;
     }
 
@@ -177,7 +177,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     public CompletableFuture<Void> adopt(StreamEntry restored) {
         return cluster.onControl(cluster.hosting().takeOver(restored)).thenAccept(copy -> {
             homes.local().add(copy);
-            reconciler.review(List.of(Home.keyOf(copy)));
+            reconciler.review(List.of(StreamOwner.keyOf(copy)));
         });
     }
 
@@ -185,11 +185,11 @@ public final class ClusterMember implements MetaGroup.Listener {
         return groups.isFull();
     }
 
-    AccountShares shares() {
+    ClusterAccountUsage shares() {
         return shares;
     }
 
-    ClusterSurvey survey() {
+    ClusterMonitor survey() {
         return survey;
     }
 
@@ -201,7 +201,7 @@ public final class ClusterMember implements MetaGroup.Listener {
                 terms.put(id, home.term());
             }
         });
-        Term term = meta.group().term();
+        LeaderTerm term = meta.group().term();
         if (term != null) {
             terms.put(MetaGroup.ID, term.number());
         }
@@ -233,7 +233,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     void heard() {
         upkeep.enterServers();
         groups.noteLeaders();
-        if (homes.led().values().stream().anyMatch(GroupHome::reviewHold)) {
+        if (homes.led().values().stream().anyMatch(ReplicatedStreamOwner::reviewHold)) {
             reviewStreams();
         }
     }

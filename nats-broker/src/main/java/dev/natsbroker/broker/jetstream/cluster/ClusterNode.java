@@ -5,17 +5,17 @@ import dev.natsbroker.broker.jetstream.engine.StoreSizes;
 import dev.natsbroker.broker.jetstream.engine.StreamHosting;
 import dev.natsbroker.broker.jetstream.meta.Catalog;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
-import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.Bootstrap;
+import dev.natsbroker.broker.jetstream.peer.BootstrapRecord;
 import dev.natsbroker.broker.jetstream.peer.Calls;
-import dev.natsbroker.broker.jetstream.peer.Charter;
 import dev.natsbroker.broker.jetstream.peer.Codec;
-import dev.natsbroker.broker.jetstream.peer.Founding;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
+import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.jetstream.peer.MetaEpoch;
 import dev.natsbroker.broker.jetstream.peer.RecoveryStatus;
-import dev.natsbroker.broker.jetstream.peer.Roster;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.peer.ServerProfile;
-import dev.natsbroker.broker.jetstream.peer.Surroundings;
+import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.jetstream.peer.Usage;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import java.io.IOException;
@@ -48,8 +48,8 @@ public final class ClusterNode {
     private final ClusterParts parts;
     private final StoreIdentity identity;
     private final String self;
-    private final Roster roster;
-    private final Founding founding;
+    private final LivePeers roster;
+    private final Bootstrap founding;
     private final PeerClocks clocks;
     private final OtherClusters others;
     private final Map<String, Long> warnedAt = new HashMap<>();
@@ -72,8 +72,8 @@ public final class ClusterNode {
         this.parts = parts;
         this.self = setup.server().name();
         this.identity = StoreIdentity.open(setup.disk(), hosting.directory(), self, setup.random());
-        this.roster = new Roster(parts.pace());
-        this.founding = new Founding(self, parts.pace(), setup.random());
+        this.roster = new LivePeers(parts.pace());
+        this.founding = new Bootstrap(self, parts.pace(), setup.random());
         this.others = new OtherClusters(parts.pace());
         this.clocks = new PeerClocks(setup.clock(), parts.pace(), setup.log());
     }
@@ -83,7 +83,7 @@ public final class ClusterNode {
         setup.log().info("Starting JetStream cluster");
         listening =
                 parts.network().listen(TOPIC, (from, message) -> setup.control().execute(() -> hear(from, message)));
-        Charter charter = identity.charter();
+        BootstrapRecord charter = identity.charter();
         if (charter != null) {
             become(charter);
         }
@@ -107,8 +107,8 @@ public final class ClusterNode {
     }
 
     /** Repeats and waits on the time between servers. */
-    public Attempts attempts() {
-        return new Attempts(parts.pace(), setup.control());
+    public Retries attempts() {
+        return new Retries(parts.pace(), setup.control());
     }
 
     /** What monitoring shows. Thread-safe. */
@@ -191,7 +191,7 @@ public final class ClusterNode {
     private void beat(@Nullable List<Usage> changedUsage) {
         isHeartbeatDue = false;
         StoreSizes sizes = engine.sizes();
-        Surroundings around = parts.surroundings().get();
+        Topology around = parts.surroundings().get();
         ServerProfile profile = new ServerProfile(
                 identity.store(), around.cluster(), parts.tags().get(), sizes.memoryBytes(), sizes.fileBytes());
         Heartbeat own = new Heartbeat(
@@ -277,8 +277,8 @@ public final class ClusterNode {
     }
 
     private void seek() {
-        Surroundings around = parts.surroundings().get();
-        Charter charter = founding.consider(roster.online(), around);
+        Topology around = parts.surroundings().get();
+        BootstrapRecord charter = founding.consider(roster.online(), around);
         if (charter == null) {
             warn("", reasonToWait(around));
             return;
@@ -301,8 +301,8 @@ public final class ClusterNode {
                 .reduce(MetaEpoch.FIRST, (latest, other) -> other.isAfter(latest) ? other : latest);
     }
 
-    private String reasonToWait(Surroundings around) {
-        if (Founding.chartersOf(roster.online()).size() > 1) {
+    private String reasonToWait(Topology around) {
+        if (Bootstrap.chartersOf(roster.online()).size() > 1) {
             return "does not know which cluster to join, because the servers "
                     + roster.online().keySet() + " have the data of different ones: stop those that do not belong here";
         }
@@ -315,14 +315,14 @@ public final class ClusterNode {
     }
 
     /** It is not if a server next to this one has it as its own. */
-    private boolean isOfHub(Charter charter, Surroundings around) {
+    private boolean isOfHub(BootstrapRecord charter, Topology around) {
         return roster.online().values().stream()
                 .noneMatch(other -> charter.equals(other.charter())
                         && !other.isExtension()
                         && other.profile().cluster().equals(around.cluster()));
     }
 
-    private void become(Charter charter) {
+    private void become(BootstrapRecord charter) {
         setup.log()
                 .info("JetStream: this server belongs to cluster " + charter.id() + ", founded by "
                         + new TreeSet<>(charter.founders().keySet()));

@@ -2,8 +2,8 @@ package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.events.Advisory;
 import dev.natsbroker.broker.jetstream.engine.ClusterAdvisory;
-import dev.natsbroker.broker.jetstream.peer.Pace;
-import dev.natsbroker.broker.jetstream.peer.Surroundings;
+import dev.natsbroker.broker.jetstream.peer.ClusterClock;
+import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.replication.Consensus;
 import dev.natsbroker.broker.replication.PeerNetwork;
 import java.util.List;
@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 public record ClusterParts(
         PeerNetwork network,
         Consensus consensus,
-        Pace pace,
+        ClusterClock pace,
         long checkpointBytes,
-        Supplier<Surroundings> surroundings,
+        Supplier<Topology> surroundings,
         Supplier<List<String>> tags,
         Consumer<String> resolver,
         Advisories advisories) {

@@ -2,11 +2,11 @@ package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.events.OutOfSpace;
 import dev.natsbroker.broker.jetstream.engine.ServerNames;
-import dev.natsbroker.broker.jetstream.engine.StreamCopy;
 import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
+import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.group.CommitTimes;
 import dev.natsbroker.broker.jetstream.group.GroupHost;
-import dev.natsbroker.broker.jetstream.group.GroupLead;
+import dev.natsbroker.broker.jetstream.group.GroupLeader;
 import dev.natsbroker.broker.jetstream.group.StreamGroup;
 import dev.natsbroker.broker.jetstream.meta.CatalogChange;
 import dev.natsbroker.broker.jetstream.meta.GroupRecord;
@@ -36,14 +36,14 @@ final class Groups {
     final class Joined implements GroupHost {
 
         private final StreamGroup streams;
-        private final Seat seat;
+        private final GroupMembership seat;
         private final LeaderWatch watch;
 
         private Joined(GroupRecord group) {
             String name = cluster.charter().id() + '-' + group.id();
             this.streams =
                     new StreamGroup(cluster.replicas(), cluster.hosting(), name, directoryOf(group.id()), times, this);
-            this.seat = new Seat(cluster, identity, group, streams.replica());
+            this.seat = new GroupMembership(cluster, identity, group, streams.replica());
             this.watch = new LeaderWatch(cluster, seat, streams);
         }
 
@@ -51,18 +51,18 @@ final class Groups {
             return streams;
         }
 
-        Seat seat() {
+        GroupMembership seat() {
             return seat;
         }
 
         @Override
-        public void leading(GroupLead lead) {
+        public void leading(GroupLeader lead) {
             cluster.control().execute(() -> {
                 cluster.log()
                         .info("JetStream: this server leads group "
                                 + seat.status().group() + " in term " + lead.term());
                 elections.increment();
-                homes.led().put(seat.group().id(), new GroupHome(cluster, seat, lead));
+                homes.led().put(seat.group().id(), new ReplicatedStreamOwner(cluster, seat, lead));
                 onRoleChange.run();
             });
         }
@@ -73,8 +73,8 @@ final class Groups {
         }
 
         @Override
-        public void review(StreamCopy copy) {
-            cluster.control().execute(() -> onStreamChange.accept(Home.keyOf(copy)));
+        public void review(StreamReplica copy) {
+            cluster.control().execute(() -> onStreamChange.accept(StreamOwner.keyOf(copy)));
         }
 
         @Override
@@ -112,11 +112,11 @@ final class Groups {
 
     private final ClusterContext cluster;
     private final StoreIdentity identity;
-    private final Homes homes;
+    private final StreamOwners homes;
     private final Runnable onRoleChange;
     private final Consumer<StreamKey> onStreamChange;
     private final Map<Long, Joined> joined = new ConcurrentHashMap<>();
-    private final ReadOffers offers;
+    private final DirectGetPermits offers;
     private final CommitTimes times = new CommitTimes();
     private final LongAdder elections = new LongAdder();
     private CompletableFuture<?> leaving = CompletableFuture.completedFuture(null);
@@ -126,7 +126,7 @@ final class Groups {
     Groups(
             ClusterContext cluster,
             StoreIdentity identity,
-            Homes homes,
+            StreamOwners homes,
             Runnable onRoleChange,
             Consumer<StreamKey> onStreamChange) {
         this.cluster = cluster;
@@ -134,7 +134,7 @@ final class Groups {
         this.homes = homes;
         this.onRoleChange = onRoleChange;
         this.onStreamChange = onStreamChange;
-        this.offers = new ReadOffers(cluster, joined);
+        this.offers = new DirectGetPermits(cluster, joined);
     }
 
     private Path directoryOf(long group) {
@@ -152,7 +152,7 @@ final class Groups {
                 .collect(Collectors.toMap(group -> group.streams.replica().group(), group -> group.streams.progress()));
     }
 
-    ReadOffers offers() {
+    DirectGetPermits offers() {
         return offers;
     }
 
@@ -186,7 +186,7 @@ final class Groups {
     private void open(Joined made) {
         GroupRecord group = made.seat.group();
         Continuation how = group.continuation();
-        Joined earlier = how != null && new Predecessor(cluster, identity, group).isTakenOver()
+        Joined earlier = how != null && new PredecessorReplica(cluster, identity, group).isTakenOver()
                 ? joined.remove(how.earlier())
                 : null;
         if (earlier == null) {
@@ -216,7 +216,7 @@ final class Groups {
     }
 
     /** Called in the background, when the replica is closed. */
-    private void clearAway(long group, Seat seat) throws IOException {
+    private void clearAway(long group, GroupMembership seat) throws IOException {
         EndedReplica ended = new EndedReplica(cluster.replicas(), directoryOf(group));
         List<Long> stores = ended.stores();
         boolean isEmpty = stores.isEmpty() && seat.hadEmptyLog();

@@ -1,14 +1,14 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.group.StoreExports;
+import dev.natsbroker.broker.jetstream.meta.Assignment;
 import dev.natsbroker.broker.jetstream.meta.Move;
 import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
-import dev.natsbroker.broker.jetstream.meta.Site;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
-import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -23,12 +23,12 @@ final class InPlaceSource {
     static final Call<ExportRequest, Boolean> EXPORT = new Call<>("move-export", ExportRequest.class, Boolean.class);
 
     private final ClusterContext cluster;
-    private final Homes homes;
+    private final StreamOwners homes;
     private final Groups groups;
     private final Consumer<StreamKey> review;
 
     /** @param review starts a stream again if it may run */
-    InPlaceSource(ClusterContext cluster, Homes homes, Groups groups, Consumer<StreamKey> review) {
+    InPlaceSource(ClusterContext cluster, StreamOwners homes, Groups groups, Consumer<StreamKey> review) {
         this.cluster = cluster;
         this.homes = homes;
         this.groups = groups;
@@ -43,21 +43,21 @@ final class InPlaceSource {
     /** The move may be cancelled before the stream has stopped. */
     private CompletableFuture<Long> freeze(MoveDecisions.Stage stage) {
         StreamRecord stream = requireAt(stage);
-        return homes.of(stream.site()) instanceof GroupHome home
+        return homes.of(stream.site()) instanceof ReplicatedStreamOwner home
                 ? home.freeze(cluster.catalog().revision(), stream.site().copy())
                         .whenComplete((position, failure) -> review.accept(stage.key()))
-                : Attempts.unavailable();
+                : Retries.unavailable();
     }
 
     /** An export of a stream that runs again is never used: its move has ended, and the next one has another number. */
     private CompletableFuture<Boolean> export(ExportRequest request) {
         StreamRecord stream = requireAt(request.stage);
-        Site target = Objects.requireNonNull(stream.move()).target();
+        Assignment target = Objects.requireNonNull(stream.move()).target();
         Groups.Joined from = groups.joined().get(stream.site().group());
         Groups.Joined to = groups.joined().get(target.group());
         // A replica that is not open may be about to get the folder of the one that it continues.
         if (from == null || to == null || !to.seat().isOpen()) {
-            return Attempts.unavailable();
+            return Retries.unavailable();
         }
         StoreExports.Order order = new StoreExports.Order(
                 stream.site().copy(), request.position, target.copy(), cluster.assignment(target));

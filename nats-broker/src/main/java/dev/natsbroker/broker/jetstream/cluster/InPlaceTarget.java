@@ -1,11 +1,11 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
+import dev.natsbroker.broker.jetstream.meta.Assignment;
 import dev.natsbroker.broker.jetstream.meta.Move;
 import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
-import dev.natsbroker.broker.jetstream.meta.Site;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
-import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * What the leader of the new group does in a {@linkplain Move#inPlace move in place}. It logs the import only when a majority has exported, so
  * that any leader which finds the store may end the move. Used on the control lane.
  */
-record InPlaceTarget(ClusterContext cluster, Homes homes) {
+record InPlaceTarget(ClusterContext cluster, StreamOwners homes) {
     static final Call<MoveDecisions.Stage, Long> THAW = new Call<>("move-thaw", MoveDecisions.Stage.class, Long.class);
 
     private static final Duration PATIENCE = Duration.ofSeconds(4);
@@ -35,24 +35,24 @@ record InPlaceTarget(ClusterContext cluster, Homes homes) {
     /** Begins the next step of a stream's move; null if this server has nothing to do for it. */
     @Nullable
     CompletableFuture<?> next(StreamRecord stream) {
-        Site target = Objects.requireNonNull(stream.move()).target();
+        Assignment target = Objects.requireNonNull(stream.move()).target();
         MoveDecisions.Stage stage = Objects.requireNonNull(MoveDecisions.Stage.of(stream));
-        if (!(homes.of(target) instanceof GroupHome home)) {
+        if (!(homes.of(target) instanceof ReplicatedStreamOwner home)) {
             return null;
         }
-        Homes.Held held = homes.find(stream.key(), target);
+        StreamOwners.Held held = homes.find(stream.key(), target);
         return held == null ? bringOver(stream, stage, home) : arrive(stage, held);
     }
 
-    private CompletableFuture<?> bringOver(StreamRecord stream, MoveDecisions.Stage stage, GroupHome home) {
+    private CompletableFuture<?> bringOver(StreamRecord stream, MoveDecisions.Stage stage, ReplicatedStreamOwner home) {
         return repeat(stage, () -> cluster.ask(stream.site().leaderIn(cluster.roster()), InPlaceSource.FREEZE, stage))
                 .thenCompose(
                         position -> export(stream.site().servers(), new InPlaceSource.ExportRequest(stage, position)))
                 .thenCompose(exported -> isAt(stage)
                         ? home.importStore(cluster.catalog().revision(), stage.copy())
-                        : Attempts.unavailable())
+                        : Retries.unavailable())
                 .thenAccept(home::add)
-                .exceptionallyCompose(failure -> giveUp(stage, Attempts.causeOf(failure)));
+                .exceptionallyCompose(failure -> giveUp(stage, Retries.causeOf(failure)));
     }
 
     /** Completes when this server and a majority have exported, and the others have, too, or have had their time. */
@@ -99,7 +99,7 @@ record InPlaceTarget(ClusterContext cluster, Homes homes) {
                                 ? request.get().thenApply(Optional::of)
                                 : CompletableFuture.completedFuture(Optional.<T>empty()))
                 .thenCompose(
-                        answer -> answer.map(CompletableFuture::completedFuture).orElseGet(Attempts::unavailable));
+                        answer -> answer.map(CompletableFuture::completedFuture).orElseGet(Retries::unavailable));
     }
 
     private CompletableFuture<Void> giveUp(MoveDecisions.Stage stage, Throwable cause) {
@@ -113,7 +113,7 @@ record InPlaceTarget(ClusterContext cluster, Homes homes) {
     }
 
     /** Once the import is committed. */
-    private CompletableFuture<?> arrive(MoveDecisions.Stage stage, Homes.Held held) {
+    private CompletableFuture<?> arrive(MoveDecisions.Stage stage, StreamOwners.Held held) {
         return cluster.onControl(held.committed(cluster.catalog().revision()))
                 .thenCompose(committed -> decide(MoveTarget.ADVANCE, stage));
     }
@@ -123,7 +123,7 @@ record InPlaceTarget(ClusterContext cluster, Homes homes) {
         return cluster.askMetaLeader(decision, stage)
                 .handle((revision, failure) -> cluster.attempts().await(CATALOG_PATIENCE, () -> !isAt(stage)))
                 .thenCompose(ended -> ended)
-                .thenCompose(hasEnded -> hasEnded ? CompletableFuture.completedFuture(null) : Attempts.unavailable());
+                .thenCompose(hasEnded -> hasEnded ? CompletableFuture.completedFuture(null) : Retries.unavailable());
     }
 
     private boolean isAt(MoveDecisions.Stage stage) {

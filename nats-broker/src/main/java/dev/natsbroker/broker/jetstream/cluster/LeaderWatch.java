@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.engine.ClusterAdvisory;
-import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.group.FollowerReads;
 import dev.natsbroker.broker.jetstream.group.StreamGroup;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
@@ -25,7 +25,7 @@ final class LeaderWatch {
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
     private final ClusterContext cluster;
-    private final Seat seat;
+    private final GroupMembership seat;
     private final StreamGroup streams;
     private FollowerReads.Mode mode = FollowerReads.Mode.OFF;
     private int reviewsWithoutLeader;
@@ -34,7 +34,7 @@ final class LeaderWatch {
     private long ledAt;
     private long reportedAt;
 
-    LeaderWatch(ClusterContext cluster, Seat seat, StreamGroup streams) {
+    LeaderWatch(ClusterContext cluster, GroupMembership seat, StreamGroup streams) {
         this.cluster = cluster;
         this.seat = seat;
         this.streams = streams;
@@ -102,8 +102,8 @@ final class LeaderWatch {
         return cluster.onControl(read(FollowerReads.Mode.OFF));
     }
 
-    private void tellQuorumLost(StreamCopy copy) {
-        StreamKey key = Home.keyOf(copy);
+    private void tellQuorumLost(StreamReplica copy) {
+        StreamKey key = StreamOwner.keyOf(copy);
         ClusterInfo servers = new ClusterInfos(cluster).ofGroup(key, seat, null);
         ClusterParts.Advisories advisories = cluster.parts().advisories();
         advisories.publishWithSystem(key.account(), ClusterAdvisory.quorumLost(key.name(), null, servers));

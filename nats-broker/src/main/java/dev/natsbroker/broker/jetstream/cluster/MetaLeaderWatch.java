@@ -12,11 +12,11 @@ final class MetaLeaderWatch {
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(30);
 
     private final ClusterContext cluster;
-    private final Seat seat;
+    private final GroupMembership seat;
     private Duration pause = REPORT_AFTER;
     private long since;
 
-    MetaLeaderWatch(ClusterContext cluster, Seat seat) {
+    MetaLeaderWatch(ClusterContext cluster, GroupMembership seat) {
         this.cluster = cluster;
         this.seat = seat;
         this.since = cluster.pace().nanoTime();

@@ -27,7 +27,7 @@ public final class MetaRescue {
     private final ClusterContext cluster;
     private final StoreIdentity identity;
     private final MetaGroup state;
-    private final Seat seat;
+    private final GroupMembership seat;
     private final Runnable heartbeat;
     /** 0 while it is not lowered. */
     private int loweredQuorum;
@@ -42,11 +42,11 @@ public final class MetaRescue {
         this.identity = identity;
         this.state = state;
         this.heartbeat = heartbeat;
-        this.seat = new Seat(cluster, identity, groupOf(identity.epoch()), replicaOf(identity.epoch()));
+        this.seat = new GroupMembership(cluster, identity, groupOf(identity.epoch()), replicaOf(identity.epoch()));
     }
 
     /** This server's membership in the meta group of the present epoch. */
-    Seat seat() {
+    GroupMembership seat() {
         return seat;
     }
 
@@ -79,7 +79,7 @@ public final class MetaRescue {
      * @throws JetStreamException 10224 if that cannot or need not be done
      */
     public int lowerQuorum(long quorum) {
-        ReplicaStanding own = ReplicaStanding.of(cluster.self(), identity.store(), seat);
+        ReplicaRank own = ReplicaRank.of(cluster.self(), identity.store(), seat);
         int voters = own.voters().isEmpty()
                 ? cluster.charter().founders().size()
                 : own.voters().size();
@@ -112,7 +112,7 @@ public final class MetaRescue {
         return cluster.hosting().setup().server();
     }
 
-    private @Nullable String obstacle(ReplicaStanding own) {
+    private @Nullable String obstacle(ReplicaRank own) {
         if (own.isLed() || cluster.roster().leaderOf(MetaGroup.ID) != null) {
             return "raft: leader is known";
         }
@@ -148,7 +148,7 @@ public final class MetaRescue {
                 && (isLowered() || seat.status().log().voters().size() == 2)) {
             isExamining = true;
             MetaEpoch epoch = identity.epoch();
-            ReplicaStanding.gather(
+            ReplicaRank.gather(
                             cluster, MetaGroup.ID, cluster.roster().online().keySet())
                     .thenAccept(standings -> consider(epoch, standings))
                     .whenComplete((done, failure) -> isExamining = false);
@@ -156,8 +156,8 @@ public final class MetaRescue {
     }
 
     /** Only the best replica acts, so that servers which see each other continue together. */
-    private void consider(MetaEpoch epoch, List<ReplicaStanding> standings) {
-        ReplicaStanding best = standings.stream().max(ReplicaStanding.BY_WORTH).orElse(null);
+    private void consider(MetaEpoch epoch, List<ReplicaRank> standings) {
+        ReplicaRank best = standings.stream().max(ReplicaRank.BY_WORTH).orElse(null);
         boolean isStuck = best != null
                 && (best.isVoter() || !best.isEmpty())
                 && !best.hasMajorityAmong(standings)
@@ -170,16 +170,16 @@ public final class MetaRescue {
                 || !epoch.equals(identity.epoch())) {
             return;
         }
-        List<ReplicaStanding> others =
+        List<ReplicaRank> others =
                 standings.stream().filter(each -> !each.equals(best)).toList();
         // A third server that votes may know of members that this one has missed.
         boolean isLossless =
-                best.hasAllCommitted() && best.covers(others) && others.stream().noneMatch(ReplicaStanding::isVoter);
-        List<ReplicaStanding> members = others.stream()
+                best.hasAllCommitted() && best.covers(others) && others.stream().noneMatch(ReplicaRank::isVoter);
+        List<ReplicaRank> members = others.stream()
                 .filter(each -> !best.isVoter() || best.voters().contains(each.server()))
                 .toList();
         if (isLowered() && members.size() + 1 >= loweredQuorum
-                || isLossless && members.stream().anyMatch(ReplicaStanding::hasLostLog)) {
+                || isLossless && members.stream().anyMatch(ReplicaRank::hasLostLog)) {
             long id = cluster.hosting().setup().random().nextLong(1, Long.MAX_VALUE);
             follow(epoch.next(
                     id,

@@ -1,12 +1,12 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
-import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
 import dev.natsbroker.broker.jetstream.move.GapPage;
 import dev.natsbroker.broker.jetstream.move.LastPage;
 import dev.natsbroker.broker.jetstream.move.MessagePage;
-import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -21,9 +21,9 @@ final class MoveSource {
     static final Call<PageRequest, LastPage> LAST = new Call<>("move-last", PageRequest.class, LastPage.class);
 
     private final ClusterContext cluster;
-    private final Homes homes;
+    private final StreamOwners homes;
 
-    MoveSource(ClusterContext cluster, Homes homes) {
+    MoveSource(ClusterContext cluster, StreamOwners homes) {
         this.cluster = cluster;
         this.homes = homes;
     }
@@ -38,11 +38,11 @@ final class MoveSource {
      * The first page of a frozen stream stops it. The answer waits until the revision that has frozen it is in the log, so that no later leader
      * starts it again.
      */
-    private <T> CompletableFuture<T> read(MoveDecisions.Stage stage, Function<StreamCopy, T> page) {
+    private <T> CompletableFuture<T> read(MoveDecisions.Stage stage, Function<StreamReplica, T> page) {
         if (!stage.equals(MoveDecisions.Stage.of(cluster.catalog().find(stage.key())))) {
-            return Attempts.unavailable();
+            return Retries.unavailable();
         }
-        Homes.Held held = homes.require(stage.key());
+        StreamOwners.Held held = homes.require(stage.key());
         return held.home()
                 .act(
                         cluster.catalog().revision(),

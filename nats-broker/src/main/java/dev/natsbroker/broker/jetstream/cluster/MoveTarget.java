@@ -1,15 +1,15 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.events.AssetAction;
-import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.engine.StreamReplica;
+import dev.natsbroker.broker.jetstream.meta.Assignment;
 import dev.natsbroker.broker.jetstream.meta.Move;
 import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
-import dev.natsbroker.broker.jetstream.meta.Site;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.move.MessagePage;
-import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -33,11 +33,11 @@ final class MoveTarget {
     private static final Duration PATIENCE = Duration.ofMillis(500);
 
     private final ClusterContext cluster;
-    private final Homes homes;
+    private final StreamOwners homes;
     private final Set<StreamKey> waiting = new LinkedHashSet<>();
     private final Set<StreamKey> running = new HashSet<>();
 
-    MoveTarget(ClusterContext cluster, Homes homes) {
+    MoveTarget(ClusterContext cluster, StreamOwners homes) {
         this.cluster = cluster;
         this.homes = homes;
     }
@@ -46,7 +46,7 @@ final class MoveTarget {
     void consider(StreamKey key) {
         StreamRecord stream = cluster.catalog().find(key);
         Move move = stream == null ? null : stream.move();
-        Homes.Held target = move == null ? null : homes.find(key, move.target());
+        StreamOwners.Held target = move == null ? null : homes.find(key, move.target());
         if (stream == null
                 || target == null
                 || target.home().isOnHold()
@@ -94,10 +94,10 @@ final class MoveTarget {
     private final class Pass {
 
         private final MoveDecisions.Stage stage;
-        private final Site source;
-        private final Homes.Held target;
+        private final Assignment source;
+        private final StreamOwners.Held target;
 
-        Pass(MoveDecisions.Stage stage, Site source, Homes.Held target) {
+        Pass(MoveDecisions.Stage stage, Assignment source, StreamOwners.Held target) {
             this.stage = stage;
             this.source = source;
             this.target = target;
@@ -133,7 +133,7 @@ final class MoveTarget {
 
         /** @param apply returns where the next page begins, 0 after the last one */
         private <P> CompletableFuture<Boolean> pages(
-                Call<MoveSource.PageRequest, P> call, long from, BiFunction<P, StreamCopy, Long> apply) {
+                Call<MoveSource.PageRequest, P> call, long from, BiFunction<P, StreamReplica, Long> apply) {
             return fetch(call, from)
                     .thenCompose(page -> write(copy -> apply.apply(page, copy)))
                     .thenCompose(
@@ -149,11 +149,11 @@ final class MoveTarget {
         }
 
         /** An earlier leader's pass may have ended the move meanwhile: then the stream runs here, and must not be touched. */
-        private <T> CompletableFuture<T> write(Function<StreamCopy, T> change) {
+        private <T> CompletableFuture<T> write(Function<StreamReplica, T> change) {
             long revision = cluster.catalog().revision();
             if (!stage.equals(MoveDecisions.Stage.of(cluster.catalog().find(stage.key())))
                     || !target.home().accepts(revision)) {
-                return Attempts.unavailable();
+                return Retries.unavailable();
             }
             return cluster.onControl(target.home()
                     .act(

@@ -1,12 +1,12 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.meta.MetaGroup;
-import dev.natsbroker.broker.jetstream.peer.Charter;
+import dev.natsbroker.broker.jetstream.peer.BootstrapRecord;
+import dev.natsbroker.broker.jetstream.peer.ClusterClock;
 import dev.natsbroker.broker.jetstream.peer.Continuation;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
+import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.jetstream.peer.MetaEpoch;
-import dev.natsbroker.broker.jetstream.peer.Pace;
-import dev.natsbroker.broker.jetstream.peer.Roster;
 import java.util.Collections;
 import java.util.Objects;
 import java.util.Set;
@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class OtherClusters {
 
-    private final Roster strangers;
+    private final LivePeers strangers;
 
-    OtherClusters(Pace pace) {
-        this.strangers = new Roster(pace);
+    OtherClusters(ClusterClock pace) {
+        this.strangers = new LivePeers(pace);
     }
 
     /** Whether the sender of a heartbeat has a catalog that cannot be joined with that of this store. */
     static boolean isForeign(Heartbeat heartbeat, StoreIdentity identity) {
-        Charter own = identity.charter();
-        Charter other = heartbeat.charter();
+        BootstrapRecord own = identity.charter();
+        BootstrapRecord other = heartbeat.charter();
         return own != null
                 && other != null
                 && (!own.equals(other) || heartbeat.recovery().epoch().divergesFrom(identity.epoch()));
@@ -41,7 +41,7 @@ final class OtherClusters {
     }
 
     /** The name of a cluster for an operator. */
-    static String nameOf(@Nullable Charter charter, MetaEpoch epoch) {
+    static String nameOf(@Nullable BootstrapRecord charter, MetaEpoch epoch) {
         Continuation how = epoch.continuation();
         return Objects.requireNonNull(charter).id() + (how == null ? "" : " (continued from '" + how.survivor() + "')");
     }
@@ -68,7 +68,7 @@ final class OtherClusters {
 
     /** Why this server must not answer requests, with what to do; null if it may. */
     @Nullable
-    String conflict(Roster own) {
+    String conflict(LivePeers own) {
         SortedMap<String, Heartbeat> online = strangers.online();
         if (online.isEmpty()) {
             return null;

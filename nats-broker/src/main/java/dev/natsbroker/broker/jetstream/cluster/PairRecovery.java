@@ -36,15 +36,15 @@ final class PairRecovery {
                     && cluster.roster().leaderOf(group.id()) == null
                     && cluster.catalog().isUsed(group)
                     && examining.add(group.id())) {
-                ReplicaStanding.gather(cluster, group.id(), group.servers())
+                ReplicaRank.gather(cluster, group.id(), group.servers())
                         .thenCompose(standings -> consider(group, standings))
                         .whenComplete((done, failure) -> examining.remove(group.id()));
             }
         }
     }
 
-    private CompletableFuture<Void> consider(GroupRecord group, List<ReplicaStanding> standings) {
-        ReplicaStanding best = standings.stream().max(ReplicaStanding.BY_WORTH).orElse(null);
+    private CompletableFuture<Void> consider(GroupRecord group, List<ReplicaRank> standings) {
+        ReplicaRank best = standings.stream().max(ReplicaRank.BY_WORTH).orElse(null);
         if (best == null
                 || !best.hasAllCommitted()
                 || !best.covers(standings)
@@ -53,7 +53,7 @@ final class PairRecovery {
             return CompletableFuture.completedFuture(null);
         }
         boolean isOtherAway = standings.size() == 1;
-        if (isOtherAway ? !isAwaited(group) : standings.stream().noneMatch(ReplicaStanding::hasLostLog)) {
+        if (isOtherAway ? !isAwaited(group) : standings.stream().noneMatch(ReplicaRank::hasLostLog)) {
             return CompletableFuture.completedFuture(null);
         }
         Continuation how = new Continuation(group.id(), group.founders(), best.server(), best.store(), true);

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
+import dev.natsbroker.broker.jetstream.peer.ClusterClock;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
-import dev.natsbroker.broker.jetstream.peer.Pace;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.time.Duration;
@@ -18,12 +18,12 @@ final class PeerClocks {
     private static final Duration WARNING_INTERVAL = Duration.ofHours(1);
 
     private final BrokerClock clock;
-    private final Pace pace;
+    private final ClusterClock pace;
     private final ServerLog log;
     private final Map<String, Long> differsSince = new HashMap<>();
     private final Map<String, Long> warnedAt = new HashMap<>();
 
-    PeerClocks(BrokerClock clock, Pace pace, ServerLog log) {
+    PeerClocks(BrokerClock clock, ClusterClock pace, ServerLog log) {
         this.clock = clock;
         this.pace = pace;
         this.log = log;

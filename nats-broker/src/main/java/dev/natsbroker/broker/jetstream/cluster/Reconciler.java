@@ -4,7 +4,7 @@ import dev.natsbroker.broker.jetstream.journal.JournalFailedException;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
-import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -27,7 +27,7 @@ final class Reconciler {
     private static final Duration RETRY = Duration.ofMillis(250);
 
     private final ClusterContext cluster;
-    private final Homes homes;
+    private final StreamOwners homes;
     private final StreamSteps steps;
     private final Runnable onServing;
     private final Set<StreamKey> due = new LinkedHashSet<>();
@@ -37,17 +37,17 @@ final class Reconciler {
     private boolean isStopped;
 
     /** @param onServing is notified when a home has begun to serve its streams */
-    Reconciler(ClusterContext cluster, Homes homes, Runnable onServing) {
+    Reconciler(ClusterContext cluster, StreamOwners homes, Runnable onServing) {
         this.cluster = cluster;
         this.homes = homes;
-        this.steps = new StreamSteps(cluster, homes, new Adoption(cluster, homes.local()));
+        this.steps = new StreamSteps(cluster, homes, new StreamAdoption(cluster, homes.local()));
         this.onServing = onServing;
     }
 
     /** Looks at these streams, and at all streams of homes that can act for the first time. */
     void review(Collection<StreamKey> keys) {
         due.addAll(keys);
-        for (Home home : homes.acting()) {
+        for (StreamOwner home : homes.acting()) {
             if (!home.isSurveyed()) {
                 due.addAll(home.survey(cluster.catalog()));
                 onServing.run();
@@ -106,7 +106,7 @@ final class Reconciler {
                     if (failure == null) {
                         due.add(key);
                     } else {
-                        failed(key, Attempts.causeOf(failure));
+                        failed(key, Retries.causeOf(failure));
                     }
                     proceed();
                 },
@@ -131,7 +131,7 @@ final class Reconciler {
     }
 
     private void seen(StreamKey key) {
-        for (Home home : homes.acting()) {
+        for (StreamOwner home : homes.acting()) {
             if (home.seen(key)) {
                 onServing.run();
             }

@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.engine.JetStream;
-import dev.natsbroker.broker.jetstream.engine.StreamCopy;
 import dev.natsbroker.broker.jetstream.engine.StreamInfos;
+import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.engine.Utf8Order;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
@@ -24,7 +24,7 @@ record ReplicaInfos(ClusterContext cluster, Groups groups) {
     @Nullable
     CompletableFuture<FollowedStream> of(StreamRecord stream) {
         Groups.Joined group = groups.joined().get(stream.site().group());
-        StreamCopy copy =
+        StreamReplica copy =
                 group == null ? null : group.streams().copy(stream.site().copy());
         if (group == null || copy == null || copy.entry() != null) {
             return null;

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
-import dev.natsbroker.broker.jetstream.engine.StreamCopy;
 import dev.natsbroker.broker.jetstream.engine.StreamInfos;
+import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.meta.GroupRecord;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
@@ -41,7 +41,7 @@ record RescueInventory(List<RescueReport.Kept> streams, List<LeftOver> leftOver)
                 .toList();
         List<LeftOver> leftOver = group.streams().copies().stream()
                 .filter(copy -> isLeftOver(cluster, copy))
-                .map(copy -> new LeftOver(Home.keyOf(copy), cluster.numberOf(copy)))
+                .map(copy -> new LeftOver(StreamOwner.keyOf(copy), cluster.numberOf(copy)))
                 .sorted(Comparator.comparingLong(LeftOver::copy))
                 .toList();
         return CompletableFuture.allOf(kept.toArray(CompletableFuture[]::new))
@@ -49,7 +49,7 @@ record RescueInventory(List<RescueReport.Kept> streams, List<LeftOver> leftOver)
                         kept.stream().map(CompletableFuture::join).toList(), leftOver));
     }
 
-    private static CompletableFuture<RescueReport.Kept> keptOf(StreamKey key, @Nullable StreamCopy copy, long missing) {
+    private static CompletableFuture<RescueReport.Kept> keptOf(StreamKey key, @Nullable StreamReplica copy, long missing) {
         if (copy == null) { // the replica has missed its creation or its arrival
             return CompletableFuture.completedFuture(
                     new RescueReport.Kept(key.account(), key.name(), 0, 0, StreamInfos.timeOf(0), 0));
@@ -63,8 +63,8 @@ record RescueInventory(List<RescueReport.Kept> streams, List<LeftOver> leftOver)
                 missing));
     }
 
-    private static boolean isLeftOver(ClusterContext cluster, StreamCopy copy) {
-        StreamRecord stream = cluster.catalog().find(Home.keyOf(copy));
+    private static boolean isLeftOver(ClusterContext cluster, StreamReplica copy) {
+        StreamRecord stream = cluster.catalog().find(StreamOwner.keyOf(copy));
         if (stream == null
                 || !stream.created().equals(copy.created())
                 || cluster.numberOf(copy) >= stream.site().copy()) {

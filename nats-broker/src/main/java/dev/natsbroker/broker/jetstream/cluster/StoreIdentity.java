@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.cluster;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.jetstream.meta.GroupRecord;
-import dev.natsbroker.broker.jetstream.peer.Charter;
+import dev.natsbroker.broker.jetstream.peer.BootstrapRecord;
 import dev.natsbroker.broker.jetstream.peer.MetaEpoch;
 import dev.natsbroker.broker.jetstream.replica.RecordFile;
 import java.io.IOException;
@@ -35,7 +35,7 @@ final class StoreIdentity {
     private record Contents(
             String server,
             String store,
-            @Nullable Charter charter,
+            @Nullable BootstrapRecord charter,
             Set<Long> groups,
             boolean isExtension,
             @Nullable MetaEpoch epoch) {}
@@ -72,7 +72,7 @@ final class StoreIdentity {
     }
 
     @Nullable
-    Charter charter() {
+    BootstrapRecord charter() {
         return contents.charter;
     }
 
@@ -80,7 +80,7 @@ final class StoreIdentity {
         return contents.isExtension;
     }
 
-    void join(Charter charter, boolean asExtension, MetaEpoch epoch) throws IOException {
+    void join(BootstrapRecord charter, boolean asExtension, MetaEpoch epoch) throws IOException {
         change(old -> new Contents(old.server, old.store, charter, old.groups, asExtension, epoch));
     }
 

@@ -6,8 +6,8 @@ import dev.natsbroker.broker.jetstream.meta.RescueDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
-import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Continuation;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -32,7 +32,7 @@ public final class StreamRescue {
     void start() {
         cluster.answer(RescueInventory.CALL, id -> {
             Groups.Joined group = groups.joined().get(id);
-            return group == null ? Attempts.unavailable() : RescueInventory.of(cluster, group);
+            return group == null ? Retries.unavailable() : RescueInventory.of(cluster, group);
         });
     }
 
@@ -51,13 +51,13 @@ public final class StreamRescue {
             throw refusal("the stream has one replica: start its server, or restore it from a backup");
         }
         new RescueDecisions(meta).requireSupport(Set.of(), false);
-        return ReplicaStanding.gather(cluster, group.id(), group.servers())
+        return ReplicaRank.gather(cluster, group.id(), group.servers())
                 .exceptionally(failure -> {
                     throw refusal("not all of " + new TreeSet<>(group.servers())
                             + " that are online tell what they hold: try again when they have started");
                 })
                 .thenCompose(standings -> {
-                    ReplicaStanding survivor = survivorOf(group, standings, server);
+                    ReplicaRank survivor = survivorOf(group, standings, server);
                     boolean hasAll = survivor.hasAllCommitted() && survivor.isComplete() && survivor.covers(standings);
                     return cluster.ask(survivor.server(), RescueInventory.CALL, group.id())
                             .thenCompose(before -> isDryRun
@@ -67,14 +67,14 @@ public final class StreamRescue {
                 });
     }
 
-    private static ReplicaStanding survivorOf(GroupRecord group, List<ReplicaStanding> standings, String wanted) {
+    private static ReplicaRank survivorOf(GroupRecord group, List<ReplicaRank> standings, String wanted) {
         if (standings.stream().anyMatch(each -> each.isLed() && !each.isOnHold())) {
             throw refusal("the stream has a leader");
         }
-        List<ReplicaStanding> candidates =
+        List<ReplicaRank> candidates =
                 standings.stream().filter(each -> !each.isEmpty()).toList();
-        ReplicaStanding best = candidates.stream()
-                .max(ReplicaStanding.BY_WORTH)
+        ReplicaRank best = candidates.stream()
+                .max(ReplicaRank.BY_WORTH)
                 .orElseThrow(
                         () -> refusal(
                                 "none of " + new TreeSet<>(group.servers())
@@ -82,13 +82,13 @@ public final class StreamRescue {
         if (best.isOnHold() ? standings.size() > group.servers().size() / 2 : best.hasMajorityAmong(standings)) {
             throw refusal("a majority of the stream's servers is online, and it continues by itself");
         }
-        List<String> names = candidates.stream().map(ReplicaStanding::server).toList();
+        List<String> names = candidates.stream().map(ReplicaRank::server).toList();
         if (wanted.isEmpty() && candidates.stream().anyMatch(best::isRivalledBy)) {
             throw refusal("server '" + best.server()
                     + "' has the latest log, but another one may have messages that it lacks: compare " + names
                     + " by dry runs, and name one as 'server'");
         }
-        ReplicaStanding survivor = candidates.stream()
+        ReplicaRank survivor = candidates.stream()
                 .filter(each -> each.server().equals(wanted.isEmpty() ? best.server() : wanted))
                 .findFirst()
                 .orElseThrow(() ->
@@ -105,7 +105,7 @@ public final class StreamRescue {
 
     /** The end of the survivor's log counts only when it leads. If that takes long, the answer tells what it had before. */
     private CompletableFuture<RescueInventory> carryOut(
-            GroupRecord group, ReplicaStanding survivor, boolean hasAll, RescueInventory before) {
+            GroupRecord group, ReplicaRank survivor, boolean hasAll, RescueInventory before) {
         Set<String> servers = new TreeSet<>(group.servers());
         servers.retainAll(cluster.catalog().serverNames(false));
         servers.removeIf(server -> !cluster.roster().isOnline(server));
@@ -133,7 +133,7 @@ public final class StreamRescue {
     }
 
     private static RescueReport report(
-            GroupRecord group, ReplicaStanding survivor, boolean hasAll, RescueInventory inventory) {
+            GroupRecord group, ReplicaRank survivor, boolean hasAll, RescueInventory inventory) {
         List<String> givenUp = group.servers().stream()
                 .filter(server -> !server.equals(survivor.server()))
                 .sorted()

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
-import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.meta.GroupRecord;
 import dev.natsbroker.broker.jetstream.meta.MetaContext;
 import dev.natsbroker.broker.jetstream.meta.MetaGroup;
@@ -12,8 +12,8 @@ import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.Placement;
-import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -41,9 +41,9 @@ public final class StreamStepDowns {
     private static final Duration MOVE_PATIENCE = Duration.ofSeconds(10);
 
     private final ClusterContext cluster;
-    private final Homes homes;
-    private final Leadership leadership;
-    private final StreamInquiries inquiries;
+    private final StreamOwners homes;
+    private final LeadershipTransfer leadership;
+    private final StreamQueries inquiries;
     private final Consumer<StreamKey> review;
 
     /** The streams that are stepping down, with their successors. */
@@ -52,9 +52,9 @@ public final class StreamStepDowns {
     /** @param review starts a stream again if it may run */
     StreamStepDowns(
             ClusterContext cluster,
-            Homes homes,
-            Leadership leadership,
-            StreamInquiries inquiries,
+            StreamOwners homes,
+            LeadershipTransfer leadership,
+            StreamQueries inquiries,
             Consumer<StreamKey> review) {
         this.cluster = cluster;
         this.homes = homes;
@@ -68,21 +68,21 @@ public final class StreamStepDowns {
         cluster.answer(BEGIN, new StepDownDecisions(meta)::begin);
         cluster.answer(InPlaceTarget.THAW, new MoveDecisions(meta)::thaw);
         cluster.answer(HAND_OVER, request -> {
-            GroupHome home = homes.led().get(request.group);
+            ReplicatedStreamOwner home = homes.led().get(request.group);
             return home == null || !home.seat().successors().contains(request.server)
-                    ? Attempts.unavailable()
+                    ? Retries.unavailable()
                     : leadership.stepDown(home, request.server);
         });
     }
 
     /** Completes when the other server serves the stream. */
     public CompletableFuture<Boolean> stepDown(StreamKey key, @Nullable Placement wanted) {
-        if (!(homes.require(key).home() instanceof GroupHome home)) {
+        if (!(homes.require(key).home() instanceof ReplicatedStreamOwner home)) {
             return CompletableFuture.completedFuture(true);
         }
         StreamRecord stream = cluster.catalog().require(key);
         if (home.isHandingOver() || leaving.containsKey(key) || stream.movesInPlace()) {
-            return Attempts.unavailable();
+            return Retries.unavailable();
         }
         SiblingGroups siblings = siblingsOf(stream);
         if (!siblings.areReachable()) {
@@ -129,12 +129,12 @@ public final class StreamStepDowns {
         CompletableFuture<?> step = unused == null && siblings.mayGrow()
                 ? cluster.askMetaLeader(ADD_GROUP, request).thenCompose(this::awaitCatalog)
                 : handOver(unused == null ? siblings.spare() : unused, request.server());
-        return step.thenCompose(done -> Attempts.unavailable());
+        return step.thenCompose(done -> Retries.unavailable());
     }
 
     private CompletableFuture<Boolean> handOver(@Nullable GroupRecord group, String server) {
         return group == null
-                ? Attempts.unavailable()
+                ? Retries.unavailable()
                 : cluster.ask(cluster.roster().leaderOf(group.id()), HAND_OVER, new GroupHandOver(group.id(), server));
     }
 
@@ -145,7 +145,7 @@ public final class StreamStepDowns {
 
     /** The stream first serves what is on its way to it. Once withdrawn it has to stop, also if it then starts here again. */
     private CompletableFuture<Boolean> begin(StepDownDecisions.Request request) {
-        StreamCopy copy = homes.require(request.key()).copy();
+        StreamReplica copy = homes.require(request.key()).copy();
         return cluster.onControl(copy.change(copy::withdraw))
                 .thenCompose(withdrawn -> new RequestDrain(cluster).await())
                 .thenCompose(drained ->

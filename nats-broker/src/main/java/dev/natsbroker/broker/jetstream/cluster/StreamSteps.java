@@ -4,15 +4,15 @@ import dev.natsbroker.broker.events.AssetAction;
 import dev.natsbroker.broker.jetstream.engine.ClusterAdvisory;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
-import dev.natsbroker.broker.jetstream.engine.StreamCopy;
 import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
+import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
+import dev.natsbroker.broker.jetstream.meta.Assignment;
 import dev.natsbroker.broker.jetstream.meta.Catalog;
-import dev.natsbroker.broker.jetstream.meta.Site;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
-import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -21,11 +21,11 @@ final class StreamSteps {
 
     private final ClusterContext cluster;
     private final Catalog catalog;
-    private final Homes homes;
-    private final Adoption adoption;
+    private final StreamOwners homes;
+    private final StreamAdoption adoption;
     private final MoveTarget arrivals;
 
-    StreamSteps(ClusterContext cluster, Homes homes, Adoption adoption) {
+    StreamSteps(ClusterContext cluster, StreamOwners homes, StreamAdoption adoption) {
         this.cluster = cluster;
         this.catalog = cluster.catalog();
         this.homes = homes;
@@ -44,21 +44,21 @@ final class StreamSteps {
         if (stream.movesInPlace()) {
             return new InPlaceTarget(cluster, homes).next(stream);
         }
-        for (Site site : stream.sites()) {
-            Home home = homes.of(site);
+        for (Assignment site : stream.sites()) {
+            StreamOwner home = homes.of(site);
             if (home != null && homes.find(key, site) == null) {
                 return create(home, stream, site);
             }
         }
         arrivals.consider(key);
-        Homes.Held held = homes.find(key, stream.site());
+        StreamOwners.Held held = homes.find(key, stream.site());
         return held == null ? null : run(held, stream);
     }
 
     /** A copy is deleted only if the catalog has placed it once and does not name it any more. */
     private @Nullable CompletableFuture<?> clearAway(StreamKey key, @Nullable StreamRecord stream) {
-        for (Home home : homes.acting()) {
-            for (StreamCopy copy : home.copiesOf(key)) {
+        for (StreamOwner home : homes.acting()) {
+            for (StreamReplica copy : home.copiesOf(key)) {
                 long number = cluster.numberOf(copy);
                 if (number == 0) {
                     return adoption.next(copy, stream);
@@ -76,7 +76,7 @@ final class StreamSteps {
         return null;
     }
 
-    private CompletableFuture<?> create(Home home, StreamRecord stream, Site site) {
+    private CompletableFuture<?> create(StreamOwner home, StreamRecord stream, Assignment site) {
         StreamDefinition definition = cluster.definitionOf(stream, site);
         return cluster.onControl(home.create(catalog.revision(), site.copy(), definition))
                 .thenAccept(copy -> {
@@ -90,7 +90,7 @@ final class StreamSteps {
                 });
     }
 
-    private @Nullable CompletableFuture<?> run(Homes.Held held, StreamRecord stream) {
+    private @Nullable CompletableFuture<?> run(StreamOwners.Held held, StreamRecord stream) {
         JetStreamAccount account = cluster.engine().account(stream.account());
         StreamEntry entry = held.copy().entry();
         if (entry != null && entry.account() != account) { // it has lost JetStream, and may have got it back since
@@ -108,7 +108,7 @@ final class StreamSteps {
             // An older stream of this name may still run in another home.
             return account.find(stream.config().name()) == null
                     ? startOnceCommitted(held, account, stream)
-                    : Attempts.unavailable();
+                    : Retries.unavailable();
         }
         if (entry.config().inForce().equals(stream.config().inForce())) {
             return null;
@@ -121,7 +121,7 @@ final class StreamSteps {
      * A stream takes all that its store holds at its start for committed, which its last run in this term may have left open. And a leader that does not
      * know yet that it is deposed may have only the beginning of a stream whose move its successor has ended.
      */
-    private CompletableFuture<?> startOnceCommitted(Homes.Held held, JetStreamAccount account, StreamRecord stream) {
+    private CompletableFuture<?> startOnceCommitted(StreamOwners.Held held, JetStreamAccount account, StreamRecord stream) {
         return cluster.onControl(held.committed(catalog.revision())).thenCompose(committed -> {
             boolean isStillWanted = stream.equals(catalog.find(stream.key()))
                     && cluster.engine().account(stream.account()) == account
@@ -131,7 +131,7 @@ final class StreamSteps {
         });
     }
 
-    private CompletableFuture<?> start(Homes.Held held, JetStreamAccount account, StreamRecord stream) {
+    private CompletableFuture<?> start(StreamOwners.Held held, JetStreamAccount account, StreamRecord stream) {
         StreamKey key = stream.key();
         return held.home()
                 .act(

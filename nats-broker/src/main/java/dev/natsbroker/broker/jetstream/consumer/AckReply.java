@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class AckReply {
     private static final int V1_TOKENS = 9;
     private static final int V2_TOKENS = 11;
-    private static final byte[] START = Ascii.of("$JS.ACK.");
+    private static final byte[] START = AsciiBuffer.of("$JS.ACK.");
 
     private final byte[] prefix;
-    private final Ascii text = new Ascii(128);
+    private final AsciiBuffer text = new AsciiBuffer(128);
 
     long deliveries;
     long streamSequence;
@@ -31,7 +31,7 @@ final class AckReply {
      * @param v2Scope the domain (or {@code _}) and the account's hash for the second form, null for the first one
      */
     AckReply(String stream, String consumer, @Nullable String v2Scope) {
-        prefix = Ascii.of("$JS.ACK." + (v2Scope == null ? "" : v2Scope + ".") + stream + "." + consumer + ".");
+        prefix = AsciiBuffer.of("$JS.ACK." + (v2Scope == null ? "" : v2Scope + ".") + stream + "." + consumer + ".");
     }
 
     /** Writes the subject into {@link #bytes}. */

@@ -20,12 +20,12 @@ final class AckTracker {
     }
 
     private static final long[] NOTHING = {};
-    private static final byte[] ACK = Ascii.of("+ACK");
-    private static final byte[] OK = Ascii.of("+OK");
-    private static final byte[] NEXT = Ascii.of("+NXT");
-    private static final byte[] NAK = Ascii.of("-NAK");
-    private static final byte[] PROGRESS = Ascii.of("+WPI");
-    private static final byte[] TERM = Ascii.of("+TERM");
+    private static final byte[] ACK = AsciiBuffer.of("+ACK");
+    private static final byte[] OK = AsciiBuffer.of("+OK");
+    private static final byte[] NEXT = AsciiBuffer.of("+NXT");
+    private static final byte[] NAK = AsciiBuffer.of("-NAK");
+    private static final byte[] PROGRESS = AsciiBuffer.of("+WPI");
+    private static final byte[] TERM = AsciiBuffer.of("+TERM");
 
     private static final JsonFields<long[], long[]> NAK_OPTIONS = JsonFields.<long[], long[]>of("ConsumerNakOptions")
             .field("delay", JsonType.DURATION, options -> options[0], (options, value) -> options[0] = value)

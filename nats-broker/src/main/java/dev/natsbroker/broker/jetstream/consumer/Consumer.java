@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Consumer implements StreamListener {
     private final ConsumerContext context;
-    private final Statuses statuses;
+    private final StatusMessages statuses;
     private final ConsumerState state;
     private final ConsumerStore consumerStore;
     private final Instant created;
@@ -39,7 +39,7 @@ public final class Consumer implements StreamListener {
     private final Delivery delivery;
     private final Inactivity inactivity;
     private final Pause pause;
-    private final Interests interests;
+    private final ConsumerSubscriptions interests;
     private final Runnable round = this::runRound;
     private boolean scheduled;
     private boolean isTouched;
@@ -69,7 +69,7 @@ public final class Consumer implements StreamListener {
         this.consumerStore = consumerStore;
         this.created = created;
         this.advisories = new ConsumerAdvisories(context);
-        this.statuses = new Statuses(context.host);
+        this.statuses = new StatusMessages(context.host);
         this.pendingCount = new PendingCount(context);
         this.group = new PriorityGroup(context, advisories, this::schedule);
         this.requests = new PullRequests(context, statuses, group, pendingCount);
@@ -82,7 +82,7 @@ public final class Consumer implements StreamListener {
                 new Delivery(context, pendingCount, redelivery, requests, group, push, this::schedule, ackScope);
         this.inactivity = new Inactivity(context, requests, push, () -> lifecycle.inactive(this));
         this.pause = new Pause(context, this::pauseEnded);
-        this.interests = new Interests(context, ackScope);
+        this.interests = new ConsumerSubscriptions(context, ackScope);
     }
 
     /** Takes its place in the stream as a new consumer, by its deliver policy, and logs it. */

@@ -28,7 +28,7 @@ final class ConsumerAdvisories {
 
         Topic(String subjectPrefix, String type) {
             this.subject = subjectPrefix + '.' + context.streamName + '.' + context.name;
-            this.bytes = Ascii.of(subject);
+            this.bytes = AsciiBuffer.of(subject);
             this.type = type;
         }
 

@@ -38,8 +38,8 @@ final class Delivery {
     private final PushDelivery push;
     private final DeliveryWriter writer;
     private final RateLimit rateLimit = new RateLimit();
-    private final ReplayPace pace;
-    private final Alarm paceAlarm;
+    private final ReplayDelay pace;
+    private final ResettableTimer paceAlarm;
     private final Runnable onPaced;
     private final StoredMessage message = new StoredMessage();
     private int entry;
@@ -65,9 +65,9 @@ final class Delivery {
         this.group = group;
         this.push = push;
         this.writer = new DeliveryWriter(context, ackScope);
-        this.pace = new ReplayPace(context);
+        this.pace = new ReplayDelay(context);
         this.onPaced = onPaced;
-        this.paceAlarm = new Alarm(context.timers, context.clock, onPaced);
+        this.paceAlarm = new ResettableTimer(context.timers, context.clock, onPaced);
         this.stalledUntilNanos = context.clock.nanoTime();
         configured();
     }

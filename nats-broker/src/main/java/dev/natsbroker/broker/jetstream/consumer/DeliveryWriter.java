@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
  * further headers or without payload. Owned by the lane.
  */
 final class DeliveryWriter {
-    private static final byte[] EMPTY_BLOCK = Ascii.of("NATS/1.0\r\n");
-    private static final byte[] LINE_END = Ascii.of("\r\n");
-    private static final byte[] SIZE = Ascii.of("Nats-Msg-Size: ");
-    private static final byte[] PIN = Ascii.of("Nats-Pin-Id: ");
+    private static final byte[] EMPTY_BLOCK = AsciiBuffer.of("NATS/1.0\r\n");
+    private static final byte[] LINE_END = AsciiBuffer.of("\r\n");
+    private static final byte[] SIZE = AsciiBuffer.of("Nats-Msg-Size: ");
+    private static final byte[] PIN = AsciiBuffer.of("Nats-Pin-Id: ");
 
     private final ConsumerContext context;
     private final AckReply ackReply;
-    private final Ascii added = new Ascii(64);
+    private final AsciiBuffer added = new AsciiBuffer(64);
 
     DeliveryWriter(ConsumerContext context, @Nullable String v2Scope) {
         this.context = context;

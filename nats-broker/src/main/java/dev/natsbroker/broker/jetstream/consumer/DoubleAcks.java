@@ -14,7 +14,7 @@ final class DoubleAcks {
 
     private final ConsumerContext context;
     private final ConsumerStore consumerStore;
-    private @Nullable Ascii replies;
+    private @Nullable AsciiBuffer replies;
     private int[] ends = new int[16];
     private int count;
 
@@ -24,9 +24,9 @@ final class DoubleAcks {
     }
 
     void add(byte[] reply, int offset, int length) {
-        Ascii texts = replies;
+        AsciiBuffer texts = replies;
         if (texts == null) {
-            texts = new Ascii(1024);
+            texts = new AsciiBuffer(1024);
             replies = texts;
         }
         texts.put(reply, offset, length);
@@ -38,7 +38,7 @@ final class DoubleAcks {
 
     /** Everything that was acknowledged so far is logged: answers when the log is durable. */
     void answer() {
-        Ascii texts = replies;
+        AsciiBuffer texts = replies;
         if (texts == null) {
             return;
         }
@@ -53,7 +53,7 @@ final class DoubleAcks {
         }
     }
 
-    private void send(Ascii texts, int[] answered) {
+    private void send(AsciiBuffer texts, int[] answered) {
         OutboundMessage message = context.host.outbound();
         int start = 0;
         for (int end : answered) {

@@ -16,11 +16,11 @@ final class FlowControl {
     private static final long WINDOW_FIRST = WINDOW_MAX / 16;
     private static final int TOKEN_LENGTH = 4;
     private static final byte[] NONE = {};
-    private static final byte[] LAST_CONSUMER = Ascii.of("Nats-Last-Consumer:");
-    private static final byte[] LAST_STREAM = Ascii.of("Nats-Last-Stream:");
+    private static final byte[] LAST_CONSUMER = AsciiBuffer.of("Nats-Last-Consumer:");
+    private static final byte[] LAST_STREAM = AsciiBuffer.of("Nats-Last-Stream:");
 
     private final ConsumerContext context;
-    private final Statuses statuses;
+    private final StatusMessages statuses;
     private final String subjectPrefix;
     private long window = WINDOW_FIRST;
     private long outstanding;
@@ -28,7 +28,7 @@ final class FlowControl {
     private byte[] awaited = NONE;
 
     /** @param v2Scope the domain and the account's hash for subjects of the second form, null for the first one */
-    FlowControl(ConsumerContext context, Statuses statuses, @Nullable String v2Scope) {
+    FlowControl(ConsumerContext context, StatusMessages statuses, @Nullable String v2Scope) {
         this.context = context;
         this.statuses = statuses;
         this.subjectPrefix =
@@ -90,7 +90,7 @@ final class FlowControl {
 
     private void ask(byte[] target) {
         asked = outstanding;
-        awaited = Ascii.of(subjectPrefix + context.nuid.next().substring(0, TOKEN_LENGTH));
+        awaited = AsciiBuffer.of(subjectPrefix + context.nuid.next().substring(0, TOKEN_LENGTH));
         statuses.request(target, awaited, "100 FlowControl Request");
     }
 
@@ -120,7 +120,7 @@ final class FlowControl {
 
     private static long number(Message reply, byte[] name) {
         String value = HeaderLines.value(reply, name);
-        byte[] digits = value == null ? NONE : Ascii.of(value);
+        byte[] digits = value == null ? NONE : AsciiBuffer.of(value);
         return Digits.parse(digits, 0, digits.length);
     }
 }

@@ -14,7 +14,7 @@ final class Inactivity {
     private final PullRequests requests;
     private final PushDelivery push;
     private final Runnable onInactive;
-    private final Alarm alarm;
+    private final ResettableTimer alarm;
     private long thresholdNanos;
 
     Inactivity(ConsumerContext context, PullRequests requests, PushDelivery push, Runnable onInactive) {
@@ -22,7 +22,7 @@ final class Inactivity {
         this.requests = requests;
         this.push = push;
         this.onInactive = onInactive;
-        this.alarm = new Alarm(context.timers, context.clock, this::look);
+        this.alarm = new ResettableTimer(context.timers, context.clock, this::look);
     }
 
     /** Begins to watch, and begins again when the configuration has changed. */

@@ -17,7 +17,7 @@ import java.util.Arrays;
  * that clients write is read without detours; anything else by the common reader, which has the error texts.
  */
 final class NextRequest {
-    private static final byte[] API_LEVEL = Ascii.of("Nats-Required-Api-Level:");
+    private static final byte[] API_LEVEL = AsciiBuffer.of("Nats-Required-Api-Level:");
 
     /** The fields are those of an embedded struct, so the reference's error texts do not name their type. */
     private static final JsonFields<NextRequest, NextRequest> FIELDS = JsonFields.<NextRequest, NextRequest>of("")
@@ -118,19 +118,19 @@ final class NextRequest {
         private static final int GROUP = 8;
         private static final int ID = 9;
         private static final byte[][] NAMES = {
-            Ascii.of("expires"),
-            Ascii.of("batch"),
-            Ascii.of("max_bytes"),
-            Ascii.of("idle_heartbeat"),
-            Ascii.of("min_pending"),
-            Ascii.of("min_ack_pending"),
-            Ascii.of("priority"),
-            Ascii.of("no_wait"),
-            Ascii.of("group"),
-            Ascii.of("id")
+            AsciiBuffer.of("expires"),
+            AsciiBuffer.of("batch"),
+            AsciiBuffer.of("max_bytes"),
+            AsciiBuffer.of("idle_heartbeat"),
+            AsciiBuffer.of("min_pending"),
+            AsciiBuffer.of("min_ack_pending"),
+            AsciiBuffer.of("priority"),
+            AsciiBuffer.of("no_wait"),
+            AsciiBuffer.of("group"),
+            AsciiBuffer.of("id")
         };
-        private static final byte[] TRUE = Ascii.of("true");
-        private static final byte[] FALSE = Ascii.of("false");
+        private static final byte[] TRUE = AsciiBuffer.of("true");
+        private static final byte[] FALSE = AsciiBuffer.of("false");
 
         private final byte[] bytes;
         private final int end;

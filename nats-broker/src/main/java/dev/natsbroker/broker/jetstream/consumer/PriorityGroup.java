@@ -27,7 +27,7 @@ final class PriorityGroup {
     private final ConsumerContext context;
     private final ConsumerAdvisories advisories;
     private final Runnable onUnpinned;
-    private final Alarm alarm;
+    private final ResettableTimer alarm;
     private String pin = "";
     private @Nullable Instant pinnedAt;
     private String pinnedGroup = "";
@@ -37,7 +37,7 @@ final class PriorityGroup {
         this.context = context;
         this.advisories = advisories;
         this.onUnpinned = onUnpinned;
-        this.alarm = new Alarm(context.timers, context.clock, () -> unpin("timeout"));
+        this.alarm = new ResettableTimer(context.timers, context.clock, () -> unpin("timeout"));
     }
 
     private PriorityPolicy policy() {

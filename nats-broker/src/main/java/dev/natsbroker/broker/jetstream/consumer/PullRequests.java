@@ -15,21 +15,21 @@ final class PullRequests {
     private static final long FULL_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final ConsumerContext context;
-    private final Statuses statuses;
+    private final StatusMessages statuses;
     private final PriorityGroup group;
     private final PendingCount pendingCount;
     private final RequestRing ring = new RequestRing();
-    private final Alarm alarm;
+    private final ResettableTimer alarm;
     private long lastCheckNanos;
     private long lastActiveNanos;
     private boolean stalled;
 
-    PullRequests(ConsumerContext context, Statuses statuses, PriorityGroup group, PendingCount pendingCount) {
+    PullRequests(ConsumerContext context, StatusMessages statuses, PriorityGroup group, PendingCount pendingCount) {
         this.context = context;
         this.statuses = statuses;
         this.group = group;
         this.pendingCount = pendingCount;
-        this.alarm = new Alarm(context.timers, context.clock, this::ring);
+        this.alarm = new ResettableTimer(context.timers, context.clock, this::ring);
         this.lastActiveNanos = context.clock.nanoTime();
         this.lastCheckNanos = lastActiveNanos - FULL_CHECK_NANOS;
     }

@@ -16,11 +16,11 @@ final class PushDelivery {
     private static final long LOOK_MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(64);
 
     private final ConsumerContext context;
-    private final Statuses statuses;
+    private final StatusMessages statuses;
     private final FlowControl flowControl;
     private final Runnable onOpen;
-    private final Alarm look;
-    private final Alarm heartbeat;
+    private final ResettableTimer look;
+    private final ResettableTimer heartbeat;
     private byte[] target = {};
     private byte @Nullable [] group;
     private boolean open;
@@ -30,13 +30,13 @@ final class PushDelivery {
     private long lostNanos;
 
     /** @param onOpen is notified when there is somebody to deliver to again */
-    PushDelivery(ConsumerContext context, Statuses statuses, FlowControl flowControl, Runnable onOpen) {
+    PushDelivery(ConsumerContext context, StatusMessages statuses, FlowControl flowControl, Runnable onOpen) {
         this.context = context;
         this.statuses = statuses;
         this.flowControl = flowControl;
         this.onOpen = onOpen;
-        this.look = new Alarm(context.timers, context.clock, this::isOpen);
-        this.heartbeat = new Alarm(context.timers, context.clock, this::beat);
+        this.look = new ResettableTimer(context.timers, context.clock, this::isOpen);
+        this.heartbeat = new ResettableTimer(context.timers, context.clock, this::beat);
         this.lostNanos = context.clock.nanoTime();
         this.lastSentNanos = lostNanos;
     }
@@ -44,8 +44,8 @@ final class PushDelivery {
     /** Begins, and begins again when the configuration has changed. */
     void configured() {
         ConsumerConfig config = context.config();
-        target = Ascii.of(config.deliverSubject());
-        group = config.deliverGroup().isEmpty() ? null : Ascii.of(config.deliverGroup());
+        target = AsciiBuffer.of(config.deliverSubject());
+        group = config.deliverGroup().isEmpty() ? null : AsciiBuffer.of(config.deliverGroup());
         watch.run();
         watch = () -> {};
         look.cancel();

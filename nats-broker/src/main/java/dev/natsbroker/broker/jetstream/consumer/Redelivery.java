@@ -22,7 +22,7 @@ final class Redelivery {
     private final ConsumerState state;
     private final PendingMessages pending;
     private final DueTimes delayed = new DueTimes();
-    private final Alarm alarm;
+    private final ResettableTimer alarm;
     private long[] expired = new long[16];
 
     /** @param onQueued is notified when something is to be delivered again */
@@ -32,7 +32,7 @@ final class Redelivery {
         this.onQueued = onQueued;
         this.state = context.state;
         this.pending = state.pending();
-        this.alarm = new Alarm(context.timers, context.clock, this::ring);
+        this.alarm = new ResettableTimer(context.timers, context.clock, this::ring);
     }
 
     /** Begins, after a restart with what is pending already. */

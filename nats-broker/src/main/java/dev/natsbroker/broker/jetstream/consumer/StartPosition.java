@@ -2,7 +2,7 @@ package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
-import dev.natsbroker.broker.jetstream.store.Steps;
+import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.LastOfSubjects;
 import dev.natsbroker.broker.jetstream.stream.ReadyFilter;
@@ -88,7 +88,7 @@ final class StartPosition {
     /** The last sequence of each subject that matches, up to {@code end}; rising. */
     private long[] lastOfSubjects(long end) {
         LastOfSubjects lasts = new LastOfSubjects(store, context.filter(), end);
-        Steps.finish(lasts);
+        IncrementalTask.finish(lasts);
         return lasts.sorted();
     }
 }

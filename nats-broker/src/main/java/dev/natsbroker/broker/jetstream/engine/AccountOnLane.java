@@ -36,7 +36,7 @@ final class AccountOnLane implements StreamHost {
     private final Replicas replicas;
     private final Supplier<@Nullable Account> systemAccount;
     private final ServedSubjects served;
-    private @Nullable StreamShare share;
+    private @Nullable StreamQuantum share;
     private boolean isWithdrawn;
 
     AccountOnLane(
@@ -103,7 +103,7 @@ final class AccountOnLane implements StreamHost {
 
     @Override
     public Subscription subscribe(String subject, @Nullable String queue, LaneReceiver receiver) {
-        MessageSink sink = receiver instanceof StreamShare.Gate gate
+        MessageSink sink = receiver instanceof StreamQuantum.Gate gate
                 ? gate.sinkIn(lane.intake())
                 : lane.intake().sinkOf(receiver);
         Subscription subscription = new Subscription(sink, bytes(subject), queue == null ? null : bytes(queue), SID);

@@ -20,7 +20,7 @@ public final class AccountResources {
     private final AccountTotals totals;
     private final AtomicInteger consumers = new AtomicInteger();
     private volatile JetStreamAccountOptions limits;
-    private volatile @Nullable ClusterShare share;
+    private volatile @Nullable RemainingLimits share;
 
     /** A bit for each number of replicas that has no tier, so that no name is made for each message. */
     private volatile int missingTiers;
@@ -74,7 +74,7 @@ public final class AccountResources {
     }
 
     /** Takes over what the account uses in the whole cluster, which its limits are about. */
-    public void share(ClusterShare latest) {
+    public void share(RemainingLimits latest) {
         share = latest;
     }
 
@@ -88,7 +88,7 @@ public final class AccountResources {
         if ((missingTiers & 1 << replicas) != 0) {
             return StreamHost.Refusal.NO_TIER;
         }
-        ClusterShare known = share;
+        RemainingLimits known = share;
         if (known == null ? !usage.hasRoomFor(memory, bytes) : !known.hasRoomFor(usage, memory, bytes, replicas)) {
             return StreamHost.Refusal.ACCOUNT;
         }

@@ -24,13 +24,13 @@ final class AccountSuspension {
     CompletableFuture<Void> stop(JetStreamAccount account) {
         return account.settled()
                 .thenCompose(settled -> CompletableFuture.allOf(account.snapshot().stream()
-                        .map(entry -> logFailure(StreamCopy.ofStopped(stores, entry), "stop", account, entry.name()))
+                        .map(entry -> logFailure(StreamReplica.ofStopped(stores, entry), "stop", account, entry.name()))
                         .toArray(CompletableFuture[]::new)));
     }
 
     /** Completes when the streams that an account of this name has left are in its registry, and take messages. */
     CompletableFuture<Void> resume(JetStreamAccount account) {
-        List<StreamCopy> copies = stores.stopped().stream()
+        List<StreamReplica> copies = stores.stopped().stream()
                 .filter(copy -> copy.account().equals(account.name()))
                 .toList();
         return CompletableFuture.allOf(copies.stream()
@@ -38,7 +38,7 @@ final class AccountSuspension {
                 .toArray(CompletableFuture[]::new));
     }
 
-    private static CompletableFuture<Void> start(StreamCopy copy, JetStreamAccount account) {
+    private static CompletableFuture<Void> start(StreamReplica copy, JetStreamAccount account) {
         return copy.storage()
                 .lane()
                 .lane()

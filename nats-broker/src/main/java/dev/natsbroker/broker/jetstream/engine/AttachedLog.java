@@ -14,9 +14,9 @@ public final class AttachedLog {
     private final LaneStores stores;
     private final LaneResources lane;
     private final LaneLog log;
-    private final LogShares shares;
+    private final LogScheduler shares;
 
-    AttachedLog(LaneStores stores, LaneResources lane, LaneLog log, SharedLog opened, LogShares shares) {
+    AttachedLog(LaneStores stores, LaneResources lane, LaneLog log, SharedLog opened, LogScheduler shares) {
         this.stores = stores;
         this.lane = lane;
         this.log = log;
@@ -35,10 +35,10 @@ public final class AttachedLog {
     }
 
     /** The stream in a store that writes to this log. */
-    public StreamCopy copyOf(FileStreamStore store, StreamDefinition definition) {
+    public StreamReplica copyOf(FileStreamStore store, StreamDefinition definition) {
         FileStorage storage = new FileStorage(lane, log, store);
         storage.begin(definition.config());
-        return new StreamCopy(stores, storage, definition);
+        return new StreamReplica(stores, storage, definition);
     }
 
     /** Takes the log off the lane, when its streams have stopped. */

@@ -96,10 +96,10 @@ public final class ConsumerEntry {
     }
 
     /** Stops the consumer; of its state stays what a restart would find. */
-    KeptConsumer resign() {
+    StoppedConsumer resign() {
         consumer.resign();
         consumer.state().restore(consumer.state().snapshot());
-        return new KeptConsumer(
+        return new StoppedConsumer(
                 new ConsumerDefinition(name(), consumer.created(), config()), consumer.state(), consumer.store());
     }
 

@@ -53,8 +53,8 @@ record FileStorage(LaneResources lane, LaneLog log, FileStreamStore store) imple
     }
 
     @Override
-    public @Nullable StreamShare newShare() {
-        LogShares shares = log.shares();
+    public @Nullable StreamQuantum newShare() {
+        LogScheduler shares = log.shares();
         return shares == null ? null : shares.newShare();
     }
 
@@ -69,9 +69,9 @@ record FileStorage(LaneResources lane, LaneLog log, FileStreamStore store) imple
     }
 
     @Override
-    public List<KeptConsumer> consumers() {
+    public List<StoppedConsumer> consumers() {
         return store.recoveredConsumers().stream()
-                .map(each -> new KeptConsumer(
+                .map(each -> new StoppedConsumer(
                         ConsumerDefinition.fromBytes(each.meta()), (ConsumerState) each.state(), each.store()))
                 .toList();
     }

@@ -10,8 +10,8 @@ import dev.natsbroker.broker.events.OutOfSpace;
 import dev.natsbroker.broker.jetstream.journal.JournalOptions;
 import dev.natsbroker.broker.jetstream.journal.LocalJournals;
 import dev.natsbroker.broker.jetstream.journal.LogSource;
-import dev.natsbroker.broker.jetstream.journal.RoomReserve;
 import dev.natsbroker.broker.jetstream.journal.SharedLog;
+import dev.natsbroker.broker.jetstream.journal.SpaceReserve;
 import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
@@ -87,10 +87,10 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     private final StoreRoot root;
     private final List<LaneResources> lanes;
     private final LaneStores stores;
-    private final LaneUpkeep upkeep;
+    private final LaneMaintenance upkeep;
     private final Map<String, JetStreamAccount> accounts = new ConcurrentHashMap<>();
     private final UnusedStreams unused = new UnusedStreams();
-    private final RoomReserve reserve;
+    private final SpaceReserve reserve;
     private final LogSource logs;
     private final StreamResumption resumption;
     private final AccountSuspension suspension;
@@ -119,9 +119,9 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
                 heap,
                 setup.systemAccount());
         stores.limitBatches(options.limits().batch());
-        this.upkeep = new LaneUpkeep(stores, setup.clock(), setup.log(), this::adviseOutOfSpace);
+        this.upkeep = new LaneMaintenance(stores, setup.clock(), setup.log(), this::adviseOutOfSpace);
         JournalOptions journal = setup.storage().journal().forDiskOf(usableBytes());
-        this.reserve = new RoomReserve(setup.disk(), root.reserve(), journal.reserveBytes());
+        this.reserve = new SpaceReserve(setup.disk(), root.reserve(), journal.reserveBytes());
         this.unwrittenMax = journal.reserveBytes() / RESERVE_PARTS / lanes.size();
         SyncPolicy policy = options.syncAlways() ? SyncPolicy.ALWAYS : SyncPolicy.every(options.syncInterval());
         this.logs = setup.storage()
@@ -145,7 +145,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         try {
             return open(setup);
         } catch (IOException e) {
-            throw StoreTrouble.explain(e, setup.options().dataDirectory());
+            throw StoreProblems.explain(e, setup.options().dataDirectory());
         }
     }
 
@@ -355,7 +355,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     public Collection<String> waitingAccounts() {
         Set<String> names = new HashSet<>(unused.accounts());
         stores.stopped().stream()
-                .map(StreamCopy::account)
+                .map(StreamReplica::account)
                 .filter(name -> !accounts.containsKey(name))
                 .forEach(names::add);
         return names;

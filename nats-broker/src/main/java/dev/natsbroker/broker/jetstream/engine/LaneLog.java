@@ -22,11 +22,11 @@ final class LaneLog implements LogListener {
     private final int lane;
     private final StreamServices shared;
     private final ServerLog serverLog;
-    private final LateLog current = new LateLog();
+    private final DeferredLog current = new DeferredLog();
     private volatile @Nullable String failure;
     private UnwrittenTails tails = UnwrittenTails.writtenAtOnce(Long.MAX_VALUE);
     private final ReadCache readCache = new ReadCache();
-    private @Nullable LogShares shares;
+    private @Nullable LogScheduler shares;
 
     /**
      * A log that is not open yet.
@@ -101,13 +101,13 @@ final class LaneLog implements LogListener {
     }
 
     /** Has the streams take turns at the log, and only the publishers of the busy ones pause when it does not keep up. */
-    void divide(LogShares among) {
+    void divide(LogScheduler among) {
         shares = among;
     }
 
     /** Null unless the log is {@linkplain #divide divided}. */
     @Nullable
-    LogShares shares() {
+    LogScheduler shares() {
         return shares;
     }
 

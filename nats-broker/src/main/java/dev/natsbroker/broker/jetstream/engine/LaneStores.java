@@ -55,7 +55,7 @@ final class LaneStores implements StreamStores {
     private final Supplier<@Nullable Account> systemAccount;
     private final BatchQuota batches = new BatchQuota(JetStreamBatchOptions.defaults());
     private final Map<Stream, StreamStorage> placed = new ConcurrentHashMap<>();
-    private final Set<StreamCopy> stopped = ConcurrentHashMap.newKeySet();
+    private final Set<StreamReplica> stopped = ConcurrentHashMap.newKeySet();
 
     LaneStores(
             List<LaneResources> lanes,
@@ -223,12 +223,12 @@ final class LaneStores implements StreamStores {
     }
 
     /** The streams that were stopped, and whose stores stay open; without those of groups, which look after their own. */
-    Set<StreamCopy> stopped() {
+    Set<StreamReplica> stopped() {
         return stopped;
     }
 
     /** Those of them on {@code lane}. */
-    List<StreamCopy> stoppedOn(LaneResources lane) {
+    List<StreamReplica> stoppedOn(LaneResources lane) {
         return stopped.stream().filter(copy -> copy.storage().lane() == lane).toList();
     }
 

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.engine;
 
-/** What {@link LogShares} has to know of a replicated log, which is committed block by block. Called on the lane. */
+/** What {@link LogScheduler} has to know of a replicated log, which is committed block by block. Called on the lane. */
 public interface LogWindow {
     /** Whether several streams have written lately. */
     boolean isShared();

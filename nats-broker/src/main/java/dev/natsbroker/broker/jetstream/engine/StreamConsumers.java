@@ -109,11 +109,11 @@ public final class StreamConsumers {
                 new ConsumerDefinition(name, stream.services().clock().now(), archive.config());
         ConsumerState state = archive.state().toState();
         ConsumerStore store = entry.account().context().stores().consumerStore(stream, definition, state);
-        resume(new KeptConsumer(definition, state, store));
+        resume(new StoppedConsumer(definition, state, store));
     }
 
     /** Lets a consumer continue where it was. */
-    void resume(KeptConsumer kept) {
+    void resume(StoppedConsumer kept) {
         String name = kept.definition().name();
         ConsumerEntry consumer = entry.account()
                 .context()
@@ -289,7 +289,7 @@ public final class StreamConsumers {
     }
 
     /** Stops the stream and its consumers, because another server may continue them; returns the consumers. */
-    List<KeptConsumer> resign() {
+    List<StoppedConsumer> resign() {
         hasResigned = true;
         try {
             stream.purges().stop(false); // first: the consumers have to follow a purge that ends now

@@ -66,7 +66,7 @@ public final class StreamHosting {
                 host,
                 new LaneLog(host.number(), shared, setup.log()),
                 log,
-                new LogShares(lane, window, Objects.requireNonNull(backlogs.get(lane))));
+                new LogScheduler(lane, window, Objects.requireNonNull(backlogs.get(lane))));
     }
 
     /** What a store needs that writes to {@code log}. */
@@ -76,9 +76,9 @@ public final class StreamHosting {
     }
 
     /** The streams that the start has found on the local journals; called once. */
-    public List<StreamCopy> takeStored() {
-        List<StreamCopy> copies = stored.stream()
-                .map(each -> new StreamCopy(
+    public List<StreamReplica> takeStored() {
+        List<StreamReplica> copies = stored.stream()
+                .map(each -> new StreamReplica(
                         stores, new FileStorage(each.lane(), each.lane().local(), each.store()), each.definition()))
                 .toList();
         stored.clear();
@@ -88,20 +88,20 @@ public final class StreamHosting {
     }
 
     /** Makes an empty stream on this server alone. */
-    public CompletableFuture<StreamCopy> create(StreamDefinition definition) {
+    public CompletableFuture<StreamReplica> create(StreamDefinition definition) {
         return stores.create(definition, storage -> {
             storage.begin(definition.config());
-            return new StreamCopy(stores, storage, definition);
+            return new StreamReplica(stores, storage, definition);
         });
     }
 
     /** Stops a stream that the registry has restored by itself, to leave it to the cluster. Called on the control lane. */
-    public CompletableFuture<StreamCopy> takeOver(StreamEntry restored) {
-        return StreamCopy.ofStopped(stores, restored);
+    public CompletableFuture<StreamReplica> takeOver(StreamEntry restored) {
+        return StreamReplica.ofStopped(stores, restored);
     }
 
-    /** Deletes a stream that this server holds alone; see {@link StreamCopy#close}. */
-    public CompletableFuture<Boolean> delete(StreamCopy copy, boolean isDeleted) {
+    /** Deletes a stream that this server holds alone; see {@link StreamReplica#close}. */
+    public CompletableFuture<Boolean> delete(StreamReplica copy, boolean isDeleted) {
         StreamStorage storage = copy.storage();
         return storage.lane().lane().ask(() -> {
             copy.close(isDeleted);

@@ -43,7 +43,7 @@ public final class StreamInfos {
 
     /** What a stream holds now. Called on its lane. */
     public static StreamState state(StreamConsumers consumers, boolean deletedDetails, String subjectsFilter) {
-        dev.natsbroker.broker.jetstream.stream.StreamState state =
+        dev.natsbroker.broker.jetstream.stream.StreamSummary state =
                 consumers.stream().operations().state(deletedDetails, subjectsFilter);
         Map<String, Long> subjects = state.subjects();
         List<Long> deleted = state.deleted();

@@ -37,7 +37,7 @@ final class StreamResumption {
         FileStorage storage = new FileStorage(lane, lane.local(), recovered.store());
         Stream stream = stores.place(storage, account, definition, LaneStores.NO_CLUSTER);
         List<ConsumerEntry> consumers = new ArrayList<>();
-        for (KeptConsumer each : storage.consumers()) {
+        for (StoppedConsumer each : storage.consumers()) {
             ConsumerDefinition consumer = each.definition();
             consumers.add(account.context()
                     .consumers()

@@ -37,7 +37,7 @@ interface StreamStorage {
     }
 
     /** A share of the log for the stream; null unless the log is replicated. */
-    default @Nullable StreamShare newShare() {
+    default @Nullable StreamQuantum newShare() {
         return null;
     }
 
@@ -47,7 +47,7 @@ interface StreamStorage {
     }
 
     /** The consumers that the store keeps. */
-    default List<KeptConsumer> consumers() {
+    default List<StoppedConsumer> consumers() {
         return List.of();
     }
 

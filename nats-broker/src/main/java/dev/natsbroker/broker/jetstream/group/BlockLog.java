@@ -6,8 +6,8 @@ import dev.natsbroker.broker.jetstream.journal.JournalFigures;
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
 import dev.natsbroker.broker.jetstream.journal.SharedLog;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
-import dev.natsbroker.broker.jetstream.peer.Pace;
-import dev.natsbroker.broker.jetstream.replica.Term;
+import dev.natsbroker.broker.jetstream.peer.ClusterClock;
+import dev.natsbroker.broker.jetstream.replica.LeaderTerm;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -49,12 +49,12 @@ final class BlockLog implements SharedLog, LogWindow {
     /** For so long after a stream has written, the others leave room for its next message. */
     private static final Duration SHARED_TIME = Duration.ofSeconds(10);
 
-    private final Pace pace;
+    private final ClusterClock pace;
     private final Executor lane;
     private final Listener listener;
     private final CommitTimes times;
     private ByteBuffer gathered = emptyBlock(BUFFER_BYTES);
-    private @Nullable Term term;
+    private @Nullable LeaderTerm term;
     private long position;
     private long durable;
     private long leaseEndNanos;
@@ -68,7 +68,7 @@ final class BlockLog implements SharedLog, LogWindow {
     private volatile boolean isFull;
     private volatile boolean hasFailed;
 
-    BlockLog(Pace pace, Executor lane, long position, CommitTimes times, Listener listener) {
+    BlockLog(ClusterClock pace, Executor lane, long position, CommitTimes times, Listener listener) {
         this.pace = pace;
         this.lane = lane;
         this.position = position;
@@ -88,7 +88,7 @@ final class BlockLog implements SharedLog, LogWindow {
     }
 
     /** Takes entries during a term; null ends that. */
-    void lead(@Nullable Term present) {
+    void lead(@Nullable LeaderTerm present) {
         term = present;
         leaseEndNanos = pace.nanoTime();
     }
@@ -156,7 +156,7 @@ final class BlockLog implements SharedLog, LogWindow {
                 : gathered.position(Block.HEADER_BYTES);
         isOverdue = false;
         reviewWriters(begun);
-        Term proposer = term;
+        LeaderTerm proposer = term;
         proposer.propose(block).thenRun(() -> {
             renewLease(begun, proposer);
             confirmed(end);
@@ -192,7 +192,7 @@ final class BlockLog implements SharedLog, LogWindow {
      * Where all commits take longer than a lease, consumers still deliver, as far as the log promises that no other server leads. One commit that
      * a pause has held up extends nothing.
      */
-    private void renewLease(long proposedAt, Term proposer) {
+    private void renewLease(long proposedAt, LeaderTerm proposer) {
         long took = pace.nanoTime() - proposedAt;
         long usual = Math.min(took, lastCommitNanos);
         long wanted = Math.max(LEASE.toNanos(), usual + usual / 4);

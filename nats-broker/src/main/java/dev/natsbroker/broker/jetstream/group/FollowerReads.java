@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.group;
 
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
-import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.stream.read.HeldGet;
 import dev.natsbroker.broker.lane.Lane;
@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams of a group whose direct gets this server answers without leading them, and what their {@linkplain ReadMember members} share. Owned
+ * The streams of a group whose direct gets this server answers without leading them, and what their {@linkplain DirectGetSubscriber members} share. Owned
  * by the group's lane; the public methods are thread-safe.
  */
 public final class FollowerReads {
@@ -39,10 +39,10 @@ public final class FollowerReads {
     private final Supplier<@Nullable GroupStores> stores;
     private final Supplier<CompletableFuture<Void>> drain;
     private final Map<Long, Offer> offers = new LinkedHashMap<>();
-    private final Map<ReadIndex.Target, ReadMember> members = new LinkedHashMap<>();
+    private final Map<ReadIndex.Target, DirectGetSubscriber> members = new LinkedHashMap<>();
 
     /** Those who have withdrawn since the last drain began. */
-    private final List<ReadMember> leaving = new ArrayList<>();
+    private final List<DirectGetSubscriber> leaving = new ArrayList<>();
 
     private CompletableFuture<Void> drained = CompletableFuture.completedFuture(null);
     private Mode mode = Mode.OFF;
@@ -79,7 +79,7 @@ public final class FollowerReads {
     private void dismiss(@Nullable Offer former, List<ReadIndex.Target> staying) {
         if (former != null) {
             for (ReadIndex.Target target : former.targets) {
-                ReadMember member = staying.contains(target) ? null : members.remove(target);
+                DirectGetSubscriber member = staying.contains(target) ? null : members.remove(target);
                 if (member != null) {
                     member.leave();
                 }
@@ -95,8 +95,8 @@ public final class FollowerReads {
     public CompletableFuture<Void> review(Mode wanted) {
         return lane.ask(() -> {
                     mode = wanted;
-                    members.values().forEach(mode == Mode.OFF ? ReadMember::leave : ReadMember::review);
-                    members.values().removeIf(ReadMember::isGone);
+                    members.values().forEach(mode == Mode.OFF ? DirectGetSubscriber::leave : DirectGetSubscriber::review);
+                    members.values().removeIf(DirectGetSubscriber::isGone);
                     GroupStores loaded = stores.get();
                     if (mode != Mode.OFF && loaded != null) {
                         offers.values().forEach(offer -> join(loaded, offer));
@@ -108,9 +108,9 @@ public final class FollowerReads {
 
     private void join(GroupStores loaded, Offer offer) {
         for (ReadIndex.Target target : offer.targets) {
-            StreamCopy copy = members.containsKey(target) ? null : loaded.copy(target.copy());
+            StreamReplica copy = members.containsKey(target) ? null : loaded.copy(target.copy());
             if (copy != null && copy.stream() == null && copy.store().isComplete()) {
-                ReadMember member = new ReadMember(this, target, loaded, copy, offer);
+                DirectGetSubscriber member = new DirectGetSubscriber(this, target, loaded, copy, offer);
                 members.put(target, member);
                 await(member, 0);
             }
@@ -118,7 +118,7 @@ public final class FollowerReads {
     }
 
     /** A mirror without a leader falls behind its origin, and so answers only in its own name. */
-    void await(ReadMember member, long ticket) {
+    void await(DirectGetSubscriber member, long ticket) {
         if (mode != Mode.ALONE) {
             barrier.await(member, ticket);
         } else if (member.isForOrigin()) {
@@ -145,7 +145,7 @@ public final class FollowerReads {
     }
 
     /** One drain at a time, for all who have withdrawn before it: thousands may leave together. */
-    void closeWhenDrained(ReadMember member) {
+    void closeWhenDrained(DirectGetSubscriber member) {
         leaving.add(member);
         if (leaving.size() == 1) {
             drained = drained.thenComposeAsync(before -> drainLeaving(), lane);
@@ -153,7 +153,7 @@ public final class FollowerReads {
     }
 
     private CompletableFuture<Void> drainLeaving() {
-        List<ReadMember> withdrawn = List.copyOf(leaving);
+        List<DirectGetSubscriber> withdrawn = List.copyOf(leaving);
         leaving.clear();
         return drain.get().thenRunAsync(() -> withdrawn.forEach(member -> lane.runSafely(member::close)), lane);
     }

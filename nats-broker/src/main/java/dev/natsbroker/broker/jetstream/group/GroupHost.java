@@ -1,20 +1,20 @@
 package dev.natsbroker.broker.jetstream.group;
 
-import dev.natsbroker.broker.jetstream.engine.StreamCopy;
 import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
+import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** What a group needs of the server that it lives on. Called on the group's lane, except where noted. */
 public interface GroupHost {
     /** This server leads the group. */
-    void leading(GroupLead lead);
+    void leading(GroupLeader lead);
 
     /** It leads no more, and the streams have stopped. */
     void deposed();
 
     /** A stream has stopped because it is damaged, or can run again because it is repaired. */
-    void review(StreamCopy copy);
+    void review(StreamReplica copy);
 
     /** Subscriptions were withdrawn: completes, on any thread, when what other servers have sent to them has arrived. */
     CompletableFuture<Void> drain();

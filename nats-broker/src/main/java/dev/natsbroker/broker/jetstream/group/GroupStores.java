@@ -2,14 +2,14 @@ package dev.natsbroker.broker.jetstream.group;
 
 import dev.natsbroker.broker.disk.SideBySide;
 import dev.natsbroker.broker.jetstream.engine.AttachedLog;
-import dev.natsbroker.broker.jetstream.engine.StreamCopy;
 import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
 import dev.natsbroker.broker.jetstream.engine.StreamHosting;
+import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.journal.JournalFailedException;
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
-import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Codec;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
 import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupStores implements BlockLog.Listener {
 
     /** A store, and the stream in it. */
-    record Member(FileStreamStore store, StreamCopy copy) {
+    record Member(FileStreamStore store, StreamReplica copy) {
         long number() {
             return store.assetId();
         }
@@ -112,23 +112,23 @@ final class GroupStores implements BlockLog.Listener {
                 });
     }
 
-    private StreamCopy add(StoreFolders.Opened opened) {
+    private StreamReplica add(StoreFolders.Opened opened) {
         FileStreamStore store = opened.store();
-        StreamCopy copy = attached.copyOf(store, opened.definition());
+        StreamReplica copy = attached.copyOf(store, opened.definition());
         members.put(store.assetId(), new Member(store, copy));
         highestStored = Math.max(highestStored, store.highestPosition());
         return copy;
     }
 
-    private StreamCopy addNew(StoreFolders.Opened opened) {
+    private StreamReplica addNew(StoreFolders.Opened opened) {
         if (++newStores >= NEW_STORES_MAX) {
             replica.requestCheckpoint();
         }
         return add(opened);
     }
 
-    private StreamCopy addImported(StoreFolders.Opened opened) {
-        StreamCopy copy = addNew(opened);
+    private StreamReplica addImported(StoreFolders.Opened opened) {
+        StreamReplica copy = addNew(opened);
         repairs.review(new Member(opened.store(), copy));
         return copy;
     }
@@ -177,13 +177,13 @@ final class GroupStores implements BlockLog.Listener {
     }
 
     /** Thread-safe. */
-    List<StreamCopy> copies() {
+    List<StreamReplica> copies() {
         return members.values().stream().map(Member::copy).toList();
     }
 
     /** Thread-safe. */
     @Nullable
-    StreamCopy copy(long number) {
+    StreamReplica copy(long number) {
         Member member = members.get(number);
         return member == null ? null : member.copy;
     }
@@ -246,9 +246,9 @@ final class GroupStores implements BlockLog.Listener {
     }
 
     /** Makes and logs an empty store. */
-    CompletableFuture<StreamCopy> create(long number, StreamDefinition definition) {
+    CompletableFuture<StreamReplica> create(long number, StreamDefinition definition) {
         byte[] meta = definition.toBytes();
-        CompletableFuture<StreamCopy> made = context.read(lane, () -> folders.create(Map.of(number, meta)))
+        CompletableFuture<StreamReplica> made = context.read(lane, () -> folders.create(Map.of(number, meta)))
                 .thenApply(opened -> {
                     log.append(number, Block.CREATE, meta, 0, meta.length);
                     return addNew(opened.get(0));
@@ -257,16 +257,16 @@ final class GroupStores implements BlockLog.Listener {
     }
 
     /** Opens and logs a store that a majority of the servers has exported, this one included. */
-    CompletableFuture<StreamCopy> importStore(long number) {
+    CompletableFuture<StreamReplica> importStore(long number) {
         return whileCreating(context.read(
                         lane, () -> Optional.ofNullable(folders.imports().take(number)))
                 .thenCompose(entry -> entry.isEmpty()
-                        ? Attempts.unavailable()
+                        ? Retries.unavailable()
                         : context.read(lane, () -> folders.openImported(number, entry.get()))
                                 .thenApply(opened -> logImport(opened, Codec.encode(entry.get())))));
     }
 
-    private StreamCopy logImport(StoreFolders.Opened opened, byte[] entry) {
+    private StreamReplica logImport(StoreFolders.Opened opened, byte[] entry) {
         try {
             log.append(opened.store().assetId(), Block.IMPORT, entry, 0, entry.length);
         } catch (JournalFailedException e) {
@@ -276,7 +276,7 @@ final class GroupStores implements BlockLog.Listener {
         return addImported(opened);
     }
 
-    private CompletableFuture<StreamCopy> whileCreating(CompletableFuture<StreamCopy> made) {
+    private CompletableFuture<StreamReplica> whileCreating(CompletableFuture<StreamReplica> made) {
         creating.add(made);
         return made.whenComplete((copy, failure) -> {
             creating.remove(made);

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.group;
 
 import dev.natsbroker.broker.jetstream.peer.Call;
-import dev.natsbroker.broker.jetstream.peer.Pace;
+import dev.natsbroker.broker.jetstream.peer.ClusterClock;
 import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import java.time.Duration;
@@ -62,7 +62,7 @@ final class ReadBarrier {
     private record Confirmed(long position, long atNanos, List<Wait> waits) {}
 
     private final ReplicaContext context;
-    private final Pace pace;
+    private final ClusterClock pace;
     private final Executor lane;
     private final Replica replica;
     private final Call<ReadIndex.Question, ReadIndex> call;

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.group;
 
-import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.replication.ReplicatedLog;
@@ -43,7 +43,7 @@ record ReadIndex(long position, List<Verdict> verdicts) {
         List<Verdict> verdicts = new ArrayList<>();
         long awaited = 0;
         for (Target target : question.targets) {
-            StreamCopy copy = stores.copy(target.copy);
+            StreamReplica copy = stores.copy(target.copy);
             Stream stream = copy == null ? null : copy.stream();
             if (stream == null) {
                 verdicts.add(copy == null ? Verdict.NO : Verdict.LATER);

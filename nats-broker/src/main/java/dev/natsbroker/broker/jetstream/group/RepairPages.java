@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.group;
 
-import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.store.file.RepairPage;
@@ -53,12 +53,12 @@ final class RepairPages {
     }
 
     /** The answer of this replica, once all that it tells of is committed. */
-    static CompletableFuture<byte[]> answer(GroupStores stores, Attempts attempts, Question question) {
+    static CompletableFuture<byte[]> answer(GroupStores stores, Retries attempts, Question question) {
         return attempts.await(LAG_MAX, () -> stores.canAnswer(question.store, question.position))
                 .thenCompose(hasWaited -> {
                     FileStreamStore store = stores.store(question.store);
                     if (store == null || !stores.canAnswer(question.store, question.position)) {
-                        return Attempts.unavailable();
+                        return Retries.unavailable();
                     }
                     store.logAll();
                     byte[] page = store.repair()

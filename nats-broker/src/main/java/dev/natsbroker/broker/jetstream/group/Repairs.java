@@ -2,8 +2,8 @@ package dev.natsbroker.broker.jetstream.group;
 
 import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
-import dev.natsbroker.broker.jetstream.peer.Attempts;
-import dev.natsbroker.broker.jetstream.peer.Roster;
+import dev.natsbroker.broker.jetstream.peer.LivePeers;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
@@ -43,7 +43,7 @@ final class Repairs {
     private final Replica replica;
     private final GroupHost host;
     private final GroupStores stores;
-    private final Attempts attempts;
+    private final Retries attempts;
     private final RepairPages pages;
     private final RepairReport report;
     private final String group;
@@ -61,7 +61,7 @@ final class Repairs {
         this.host = host;
         this.stores = stores;
         this.group = replica.group();
-        this.attempts = new Attempts(context.pace(), lane);
+        this.attempts = new Retries(context.pace(), lane);
         this.pages = new RepairPages(context, lane, group);
         this.report = new RepairReport(context, group);
     }
@@ -111,7 +111,7 @@ final class Repairs {
 
     /** Complete replicas first, and of these the followers: the leader has enough to do. */
     private void beginRound(GroupStores.Member member) {
-        Roster roster = context.roster();
+        LivePeers roster = context.roster();
         String leader = replica.status().log().leader();
         List<String> servers = host.servers().stream()
                 .filter(server ->
@@ -135,7 +135,7 @@ final class Repairs {
                 endRound(turn);
             } else {
                 running++;
-                Attempts.guarded(() -> ask(server, turn))
+                Retries.guarded(() -> ask(server, turn))
                         .whenCompleteAsync((done, failure) -> ended(turn, failure), lane);
             }
         }
@@ -149,7 +149,7 @@ final class Repairs {
         running--;
         turn.member.store().repair().cancel();
         if (failure != null && !isClosed) {
-            failed(turn.round, Attempts.causeOf(failure));
+            failed(turn.round, Retries.causeOf(failure));
         }
         report.tick(() ->
                 missingMessages().values().stream().mapToLong(Long::longValue).sum());
@@ -207,9 +207,9 @@ final class Repairs {
             isCheckpointDue = false;
         }
         if (!stores.hasApplied(batch.last().position()) || isCheckpointDue || replica.checkpointIfDue()) {
-            return Attempts.unavailable();
+            return Retries.unavailable();
         }
-        return CompletableFuture.completedFuture(Attempts.guarded(() -> take(turn, request, batch)));
+        return CompletableFuture.completedFuture(Retries.guarded(() -> take(turn, request, batch)));
     }
 
     private CompletableFuture<Void> take(Turn turn, RepairRequest request, RepairPages.Batch batch) {

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.jetstream.group;
 
 import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
-import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
@@ -60,19 +60,19 @@ public final class StoreExports {
         GroupStores loaded = stores.get();
         FileStreamStore store = loaded == null ? null : loaded.store(order.source);
         if (loaded == null || store == null || !loaded.canAnswer(order.source, order.position) || !store.isComplete()) {
-            return Attempts.unavailable();
+            return Retries.unavailable();
         }
         StoreExport export = store.stocktaking().export();
         if (export.awaitsErasure(isCheckpointing)) {
             replica.requestCheckpoint();
-            return Attempts.unavailable();
+            return Retries.unavailable();
         }
         StoreImports.Entry entry = capture(export, StreamDefinition.fromBytes(store.meta()), order);
         // Stores that are loaded again cut their newest segments back, perhaps while these were being copied.
         return context.write(lane, () -> imports.write(order.target, export, entry))
                 .thenCompose(written -> stores.get() == loaded
                         ? context.write(lane, () -> imports.publish(order.target))
-                        : Attempts.unavailable());
+                        : Retries.unavailable());
     }
 
     private static StoreImports.Entry capture(StoreExport export, StreamDefinition stream, Order order) {

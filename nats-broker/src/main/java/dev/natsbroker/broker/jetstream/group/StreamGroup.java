@@ -1,19 +1,19 @@
 package dev.natsbroker.broker.jetstream.group;
 
-import dev.natsbroker.broker.jetstream.engine.StreamCopy;
 import dev.natsbroker.broker.jetstream.engine.StreamHosting;
+import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.journal.CommandLog;
-import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Codec;
 import dev.natsbroker.broker.jetstream.peer.ReplicaProgress;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
 import dev.natsbroker.broker.jetstream.replica.ImportedFolders;
+import dev.natsbroker.broker.jetstream.replica.LeaderTerm;
 import dev.natsbroker.broker.jetstream.replica.Manifest;
 import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import dev.natsbroker.broker.jetstream.replica.ReplicaState;
-import dev.natsbroker.broker.jetstream.replica.Term;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.lane.Lane;
 import java.io.IOException;
@@ -54,7 +54,7 @@ public final class StreamGroup implements ReplicaState {
     private final Set<Long> arriving = ConcurrentHashMap.newKeySet();
 
     private volatile @Nullable GroupStores stores;
-    private @Nullable GroupLead lead;
+    private @Nullable GroupLeader lead;
 
     /** A group that does nothing until its {@link #replica} is opened. */
     public StreamGroup(
@@ -91,7 +91,7 @@ public final class StreamGroup implements ReplicaState {
     /** Has {@code export} write a store for this group, unless the log has imported that already. Thread-safe. */
     CompletableFuture<Void> receive(long number, Function<StoreImports, CompletableFuture<Void>> export) {
         arriving.add(number); // before the check: the cleanup checks in the other order
-        return Attempts.guarded(() ->
+        return Retries.guarded(() ->
                         copy(number) == null ? export.apply(imports) : CompletableFuture.<Void>completedFuture(null))
                 .whenComplete((done, failure) -> arriving.remove(number));
     }
@@ -102,7 +102,7 @@ public final class StreamGroup implements ReplicaState {
     }
 
     private CompletableFuture<ReadIndex> answer(ReadIndex.Question question) {
-        return lead == null ? Attempts.unavailable() : ReadIndex.of(loaded(), replica.log(), question);
+        return lead == null ? Retries.unavailable() : ReadIndex.of(loaded(), replica.log(), question);
     }
 
     /** What keeps the streams in step with the log. Thread-safe. */
@@ -111,13 +111,13 @@ public final class StreamGroup implements ReplicaState {
     }
 
     /** The streams that this server holds now. Thread-safe. */
-    public List<StreamCopy> copies() {
+    public List<StreamReplica> copies() {
         GroupStores loaded = stores;
         return loaded == null ? List.of() : loaded.copies();
     }
 
     /** One of them by its number, or null. Thread-safe. */
-    public @Nullable StreamCopy copy(long number) {
+    public @Nullable StreamReplica copy(long number) {
         GroupStores loaded = stores;
         return loaded == null ? null : loaded.copy(number);
     }
@@ -155,7 +155,7 @@ public final class StreamGroup implements ReplicaState {
                     new GroupStores(context, hosting, lane, replica, host, directory, note, times, arriving::contains);
             stores = loading;
             return loading.open(note, scrubs).thenRun(() -> {
-                Attempts attempts = new Attempts(context.pace(), lane);
+                Retries attempts = new Retries(context.pace(), lane);
                 context.calls().answer(repairPage, lane, question -> RepairPages.answer(loading, attempts, question));
                 tidy(loading);
             });
@@ -213,9 +213,9 @@ public final class StreamGroup implements ReplicaState {
     }
 
     @Override
-    public void lead(Term term) {
+    public void lead(LeaderTerm term) {
         loaded().log().lead(term);
-        lead = new GroupLead(lane, loaded(), term.number());
+        lead = new GroupLeader(lane, loaded(), term.number());
         context.calls().answer(readIndex, lane, this::answer);
         host.leading(lead);
     }

@@ -26,7 +26,7 @@ public record AccountTier(
         long reservedStorage,
         long streams,
         long consumers,
-        AccountLimits limits)
+        JetStreamAccountLimits limits)
         implements JsonWritable {
     /** The members in the order of the reference, for responses that have them among others. */
     public static final JsonFields<AccountTier, Void> FIELDS = JsonFields.<AccountTier, Void>of("server.JetStreamTier")
@@ -36,7 +36,7 @@ public record AccountTier(
             .field("reserved_storage", UINT64, AccountTier::reservedStorage)
             .field("streams", INT, AccountTier::streams)
             .field("consumers", INT, AccountTier::consumers)
-            .field("limits", AccountLimits.JSON, AccountTier::limits)
+            .field("limits", JetStreamAccountLimits.JSON, AccountTier::limits)
             .build();
 
     static final JsonType<AccountTier> JSON = JsonType.object(FIELDS);

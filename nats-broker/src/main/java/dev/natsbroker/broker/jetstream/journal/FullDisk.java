@@ -3,15 +3,15 @@ package dev.natsbroker.broker.jetstream.journal;
 import java.io.IOException;
 
 /**
- * What a journal does about a full disk: it refuses what can be refused, deletes its spare files and the store's {@link RoomReserve} if a
+ * What a journal does about a full disk: it refuses what can be refused, deletes its spare files and the store's {@link SpaceReserve} if a
  * write or a checkpoint needs them, makes checkpoints, which release the space of deleted messages, and is full no more when it has got the reserve
  * back. Owned by the lane.
  */
 final class FullDisk {
     private final JournalCore journal;
-    private final RoomReserve reserve;
-    private final ZeroAhead zeroAhead;
-    private final Recycler recycler;
+    private final SpaceReserve reserve;
+    private final Preallocation zeroAhead;
+    private final FileRecycler recycler;
     private final Checkpointer checkpointer;
     private final LogListener listener;
     private boolean roomless;
@@ -26,9 +26,9 @@ final class FullDisk {
 
     FullDisk(
             JournalCore journal,
-            RoomReserve reserve,
-            ZeroAhead zeroAhead,
-            Recycler recycler,
+            SpaceReserve reserve,
+            Preallocation zeroAhead,
+            FileRecycler recycler,
             Checkpointer checkpointer,
             LogListener listener) {
         this.listener = listener;
@@ -102,7 +102,7 @@ final class FullDisk {
     /** Small effects still fit into preallocated space; a checkpoint lets them use it again. */
     private void hurryIfSpaceIsShort() {
         JournalFile current = journal.currentFile();
-        long ahead = ZeroAhead.ahead(journal.options());
+        long ahead = Preallocation.ahead(journal.options());
         if (!hurried && current != null && current.writtenTo() - current.offset() < ahead / 2) {
             hurried = true;
             journal.lane().execute(() -> {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Errors. A write or force of the journal that fails is fatal, and so is a failed checkpoint: the listener is notified, {@link #append}
  * throws from then on, and nothing is retried. "No space" is different, because such a write has not happened: a checkpoint
- * replaces what was gathered ({@link StandIn}), and {@link #isFull} asks the caller to refuse more meanwhile.
+ * replaces what was gathered ({@link FullDiskCheckpoint}), and {@link #isFull} asks the caller to refuse more meanwhile.
  */
 public final class Journal implements SharedLog {
     /** How long what nobody waits for stays unforced. */
@@ -34,12 +34,12 @@ public final class Journal implements SharedLog {
     private final Setup setup;
     private final JournalOptions options;
     private final JournalFiles files;
-    private final Gathering gathering;
+    private final PendingBlock gathering;
     private final GroupCommit group;
     private final Checkpointer checkpointer;
-    private final Recycler recycler;
+    private final FileRecycler recycler;
     private final FullDisk fullDisk;
-    private final StandIn standIn;
+    private final FullDiskCheckpoint standIn;
     private final JournalClosing closing;
     private final Core core = new Core();
     private long position;
@@ -57,10 +57,10 @@ public final class Journal implements SharedLog {
         this.files = new JournalFiles(disk, directory, options, setup.salts, start);
         this.group = new GroupCommit(core, start);
         this.checkpointer = new Checkpointer(core, disk, directory, start);
-        ZeroAhead zeroAhead = new ZeroAhead(core);
-        this.gathering = new Gathering(files, group, zeroAhead);
-        this.recycler = new Recycler(core, files);
-        this.standIn = new StandIn(core, group, gathering, checkpointer);
+        Preallocation zeroAhead = new Preallocation(core);
+        this.gathering = new PendingBlock(files, group, zeroAhead);
+        this.recycler = new FileRecycler(core, files);
+        this.standIn = new FullDiskCheckpoint(core, group, gathering, checkpointer);
         this.fullDisk = new FullDisk(core, setup.reserve, zeroAhead, recycler, checkpointer, setup.listener);
         this.closing = new JournalClosing(core, group, checkpointer, recycler, files);
         this.position = start;
@@ -72,7 +72,7 @@ public final class Journal implements SharedLog {
             JournalExecutor lane,
             SyncExecutor sync,
             LogListener listener,
-            RoomReserve reserve,
+            SpaceReserve reserve,
             LongSupplier salts) {}
 
     /**
@@ -92,7 +92,7 @@ public final class Journal implements SharedLog {
             JournalExecutor lane,
             SyncExecutor sync,
             LogListener listener,
-            RoomReserve reserve)
+            SpaceReserve reserve)
             throws IOException {
         return open(
                 disk, directory, startPosition, new Setup(options, lane, sync, listener, reserve, RANDOM::nextLong));

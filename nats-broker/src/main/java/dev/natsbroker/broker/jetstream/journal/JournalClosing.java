@@ -11,7 +11,7 @@ final class JournalClosing {
     private final JournalCore journal;
     private final GroupCommit group;
     private final Checkpointer checkpointer;
-    private final Recycler recycler;
+    private final FileRecycler recycler;
     private final JournalFiles files;
     private @Nullable Runnable whenClosed;
     private boolean lastCheckpointTried;
@@ -19,7 +19,7 @@ final class JournalClosing {
     private boolean over;
 
     JournalClosing(
-            JournalCore journal, GroupCommit group, Checkpointer checkpointer, Recycler recycler, JournalFiles files) {
+            JournalCore journal, GroupCommit group, Checkpointer checkpointer, FileRecycler recycler, JournalFiles files) {
         this.journal = journal;
         this.group = group;
         this.checkpointer = checkpointer;

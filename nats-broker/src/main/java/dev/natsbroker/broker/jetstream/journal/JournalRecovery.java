@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *       of a loss of power: no client has an answer for it, and everything from there on is cut, even whole blocks.
  *   <li>Hence what was damaged in the very last forces before a loss of power counts as torn, with what follows it: the report
  *       tells how much was cut.
- *   <li>If only the process has ended ({@link BootNote}), nothing is torn: every gap is damage.
- *   <li>In damage, entries that can be proven intact are fed as well ({@link LostPiece}).
+ *   <li>If only the process has ended ({@link BootMarker}), nothing is torn: every gap is damage.
+ *   <li>In damage, entries that can be proven intact are fed as well ({@link DamagedRange}).
  *   <li>A file that is none of ours, or of a newer version, ends the recovery with a {@link JournalFormatException}.
  * </ul>
  */
@@ -98,14 +98,14 @@ public final class JournalRecovery implements LogRecovery {
     @Override
     public boolean scan() throws IOException {
         scanned = true;
-        boolean isOfThisBoot = BootNote.isOfThisBoot(disk, directory);
+        boolean isOfThisBoot = BootMarker.isOfThisBoot(disk, directory);
         for (Path path : disk.list(directory)) {
             Matcher lane = LANE.matcher(String.valueOf(path.getFileName()));
             if (lane.matches() && disk.isDirectory(path)) {
                 int number = Integer.parseInt(lane.group(1));
                 lanes.add(new LaneRecovery(disk, path, isOfThisBoot));
                 laneNumbers.add(number);
-            } else if (!path.endsWith(BootNote.NAME)) {
+            } else if (!path.endsWith(BootMarker.NAME)) {
                 foreign.add(path);
             }
         }
@@ -203,6 +203,6 @@ public final class JournalRecovery implements LogRecovery {
         for (int i = 0; i < lanes.size(); i++) {
             lanes.get(i).finish(startPosition, laneNumbers.get(i) < laneCount);
         }
-        BootNote.write(disk, directory); // last: what a loss of power has torn must never seem to be of this run
+        BootMarker.write(disk, directory); // last: what a loss of power has torn must never seem to be of this run
     }
 }

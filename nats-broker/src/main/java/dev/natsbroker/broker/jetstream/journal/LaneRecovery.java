@@ -30,14 +30,14 @@ final class LaneRecovery {
     private final List<Path> foreignFiles = new ArrayList<>();
     private final List<Damage> damages = new ArrayList<>();
     /** Those that may be told more of when the rest was salvaged. */
-    private final Map<LostPiece, Integer> holes = new HashMap<>();
+    private final Map<DamagedRange, Integer> holes = new HashMap<>();
 
     private final List<String> mended = new ArrayList<>();
     private final List<Block> blocks = new ArrayList<>();
     /** What is before the block with that number. */
-    private final Map<Integer, LostPiece> lostPieces = new HashMap<>();
+    private final Map<Integer, DamagedRange> lostPieces = new HashMap<>();
 
-    private final LanePlaces places = new LanePlaces();
+    private final UncoveredRanges places = new UncoveredRanges();
     /** Whether only the process has ended, so that nothing can be torn. */
     private final boolean isOfThisBoot;
 
@@ -186,7 +186,7 @@ final class LaneRecovery {
                 if (to > expected) {
                     String where = " before offset " + block.offset() + " of "
                             + block.path().getFileName();
-                    lost(kept, new LostPiece(expected, to, places.between(before, block)), expected, to, where);
+                    lost(kept, new DamagedRange(expected, to, places.between(before, block)), expected, to, where);
                 }
                 if (block.position() > forced) {
                     break;
@@ -211,7 +211,7 @@ final class LaneRecovery {
         Begun begun = places.begunAt(expected);
         long to = begun == null ? expected : expected + begun.length();
         highest = Math.max(highest, to);
-        LostPiece piece = new LostPiece(expected, to, places.after(last));
+        DamagedRange piece = new DamagedRange(expected, to, places.after(last));
         Path broken = places.brokenEnd();
         if (broken != null) {
             lostPieces.put(blocks.size(), piece);
@@ -225,7 +225,7 @@ final class LaneRecovery {
         }
     }
 
-    private void lost(int number, LostPiece piece, long from, long to, String where) {
+    private void lost(int number, DamagedRange piece, long from, long to, String where) {
         lostPieces.put(number, piece);
         holes.put(piece, damages.size());
         damages.add(new Damage(
@@ -290,7 +290,7 @@ final class LaneRecovery {
     private void salvageBefore(
             int number, LongFunction<? extends @Nullable JournaledAsset> assets, Set<JournaledAsset> active)
             throws IOException {
-        LostPiece piece = lostPieces.get(number);
+        DamagedRange piece = lostPieces.get(number);
         if (piece != null) {
             piece.salvage(disk, assets, active);
             unknownBytes += piece.unknown();

@@ -13,7 +13,7 @@ import java.nio.file.Path;
  * @param sync waits for the device
  * @param reserve released when the disk is full
  */
-public record LocalJournals(Disk disk, Path directory, JournalOptions options, SyncExecutor sync, RoomReserve reserve)
+public record LocalJournals(Disk disk, Path directory, JournalOptions options, SyncExecutor sync, SpaceReserve reserve)
         implements LogSource {
     @Override
     public LogRecovery recovery() {

@@ -23,7 +23,7 @@ public final class Catalog {
     private final Map<String, ServerRecord> servers = new ConcurrentSkipListMap<>();
     private final Map<Long, GroupRecord> groups = new ConcurrentSkipListMap<>();
     private final Map<String, Map<String, Entry>> accounts = new ConcurrentHashMap<>();
-    private final Loads loads = new Loads();
+    private final ServerLoads loads = new ServerLoads();
     private volatile List<Rescue> rescues = List.of();
     private volatile long revision;
 
@@ -71,7 +71,7 @@ public final class Catalog {
     }
 
     /** The name of the cluster that a site lies in. */
-    public String clusterOf(Site site) {
+    public String clusterOf(Assignment site) {
         ServerRecord first = servers.get(site.servers().get(0));
         return first == null ? "" : first.profile().cluster();
     }
@@ -138,7 +138,7 @@ public final class Catalog {
     }
 
     /** What all streams but one take. */
-    Loads loadsWithout(StreamKey key) {
+    ServerLoads loadsWithout(StreamKey key) {
         return loads.without(find(key));
     }
 

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.meta;
 
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.jetstream.peer.Roster;
+import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -21,31 +21,31 @@ import org.jspecify.annotations.Nullable;
 public record MetaContext(
         Catalog catalog,
         MetaGroup group,
-        Roster roster,
+        LivePeers roster,
         BrokerClock clock,
         @Nullable String uniqueTag) {
 
     /** Finds the site of a new stream, in {@code cluster} if it fits there. */
-    Placer placer(String account, StreamConfig config, String cluster) {
-        return placer(account, config, new Wish(cluster, true, List.of(), Set.of()));
+    StreamPlacer placer(String account, StreamConfig config, String cluster) {
+        return placer(account, config, new PlacementRequest(cluster, true, List.of(), Set.of()));
     }
 
-    private Placer placer(String account, StreamConfig config, Wish wish) {
-        return new Placer(catalog, roster, uniqueTag, account, config, wish);
+    private StreamPlacer placer(String account, StreamConfig config, PlacementRequest wish) {
+        return new StreamPlacer(catalog, roster, uniqueTag, account, config, wish);
     }
 
     /** Finds another site in the stream's cluster: its messages go to another one only if somebody asks for a move. */
-    Placer placerInCluster(StreamRecord stream, StreamConfig config, Set<String> avoid) {
+    StreamPlacer placerInCluster(StreamRecord stream, StreamConfig config, Set<String> avoid) {
         return placer(stream.account(), config, wishOf(stream, clusterOf(stream), false, avoid));
     }
 
     /** Finds another site in any cluster, in {@code cluster} if the stream fits there. */
-    Placer placerAnywhere(StreamRecord stream, StreamConfig config, String cluster, Set<String> avoid) {
+    StreamPlacer placerAnywhere(StreamRecord stream, StreamConfig config, String cluster, Set<String> avoid) {
         return placer(stream.account(), config, wishOf(stream, cluster, true, avoid));
     }
 
     /** Finds servers with these tags in the place of those to avoid; in another cluster, for all replicas, if the stream's own has none. */
-    Placer placerWithTags(StreamRecord stream, List<String> tags, Set<String> avoid) {
+    StreamPlacer placerWithTags(StreamRecord stream, List<String> tags, Set<String> avoid) {
         return placer(
                 stream.account(),
                 stream.config(),
@@ -59,18 +59,18 @@ public record MetaContext(
     }
 
     /** As many of its servers as may stay are kept, its leader first. */
-    private Wish wishOf(StreamRecord stream, String cluster, boolean triesOthers, Set<String> avoid) {
+    private PlacementRequest wishOf(StreamRecord stream, String cluster, boolean triesOthers, Set<String> avoid) {
         String leader = stream.site().leaderIn(roster);
         List<String> keep = stream.site().servers().stream()
                 .sorted(Comparator.comparing(server -> !server.equals(leader)))
                 .toList();
         Set<String> avoided = new HashSet<>(avoid);
         avoided.addAll(stream.evacuated());
-        return new Wish(cluster, triesOthers, keep, avoided);
+        return new PlacementRequest(cluster, triesOthers, keep, avoided);
     }
 
     /** The stream on its way to what {@code placer} finds, instead of where it was going. */
-    StreamRecord moving(StreamRecord stream, Placer placer, CatalogChange change) {
+    StreamRecord moving(StreamRecord stream, StreamPlacer placer, CatalogChange change) {
         Move before = stream.move();
         return stream.moving(
                 new Move(placer.place(change), 0, clock.now(), before == null ? stream.config() : before.origin()));

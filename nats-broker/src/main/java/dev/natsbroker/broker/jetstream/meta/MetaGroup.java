@@ -1,11 +1,11 @@
 package dev.natsbroker.broker.jetstream.meta;
 
-import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Codec;
 import dev.natsbroker.broker.jetstream.peer.MetaEpoch;
+import dev.natsbroker.broker.jetstream.peer.Retries;
+import dev.natsbroker.broker.jetstream.replica.LeaderTerm;
 import dev.natsbroker.broker.jetstream.replica.Manifest;
 import dev.natsbroker.broker.jetstream.replica.ReplicaState;
-import dev.natsbroker.broker.jetstream.replica.Term;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ public final class MetaGroup implements ReplicaState {
     private final Catalog catalog;
     private final Executor control;
     private final Listener listener;
-    private volatile @Nullable Term term;
+    private volatile @Nullable LeaderTerm term;
     private long lossyEpoch;
     private CompletableFuture<?> lastDecision = CompletableFuture.completedFuture(null);
 
@@ -54,7 +54,7 @@ public final class MetaGroup implements ReplicaState {
     }
 
     /** The term in which this server leads, or null; any thread may ask. */
-    public @Nullable Term term() {
+    public @Nullable LeaderTerm term() {
         return term;
     }
 
@@ -76,9 +76,9 @@ public final class MetaGroup implements ReplicaState {
     }
 
     private CompletableFuture<Long> commit(Consumer<CatalogChange> decision) {
-        Term present = term;
+        LeaderTerm present = term;
         if (present == null) {
-            return Attempts.unavailable();
+            return Retries.unavailable();
         }
         if (lacksRescue()) {
             return propose(present, rescue()).thenCompose(revision -> commit(decision));
@@ -101,7 +101,7 @@ public final class MetaGroup implements ReplicaState {
         return new CatalogChange(revision, all.servers(), all.groups(), all.streams(), List.of(), List.of(), rescues);
     }
 
-    private CompletableFuture<Long> propose(Term present, CatalogChange change) {
+    private CompletableFuture<Long> propose(LeaderTerm present, CatalogChange change) {
         byte[] block = Codec.encode(change);
         CatalogChange asOthersReadIt = read(ByteBuffer.wrap(block));
         return present.propose(block).thenApply(mark -> {
@@ -150,7 +150,7 @@ public final class MetaGroup implements ReplicaState {
     }
 
     @Override
-    public void lead(Term begun) {
+    public void lead(LeaderTerm begun) {
         term = begun;
         if (lacksRescue()) {
             decide(change -> {});
@@ -167,7 +167,7 @@ public final class MetaGroup implements ReplicaState {
 
     @Override
     public @Nullable Capture capture() {
-        Term present = term;
+        LeaderTerm present = term;
         if (present != null && present.unconfirmed() > 0) {
             return null;
         }

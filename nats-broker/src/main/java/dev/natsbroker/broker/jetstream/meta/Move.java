@@ -13,9 +13,9 @@ import java.time.Instant;
  * @param inPlace whether it goes to another group of the same servers, each of which exports its own files. Such a move is frozen from its beginning
  *     to its end, so that all exports are equal
  */
-public record Move(Site target, long frozenAt, Instant since, StreamConfig origin, boolean inPlace) {
+public record Move(Assignment target, long frozenAt, Instant since, StreamConfig origin, boolean inPlace) {
     /** A move that copies the stream. */
-    public Move(Site target, long frozenAt, Instant since, StreamConfig origin) {
+    public Move(Assignment target, long frozenAt, Instant since, StreamConfig origin) {
         this(target, frozenAt, since, origin, false);
     }
 

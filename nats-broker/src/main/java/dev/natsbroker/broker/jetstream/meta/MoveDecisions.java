@@ -58,10 +58,10 @@ public final class MoveDecisions {
         return begin(key, stream -> meta.placerWithTags(stream, tags, withThoseLeft(Set.of(server), stream)));
     }
 
-    private CompletableFuture<Long> begin(StreamKey key, Function<StreamRecord, Placer> placerOf) {
+    private CompletableFuture<Long> begin(StreamKey key, Function<StreamRecord, StreamPlacer> placerOf) {
         return meta.group().decide(change -> {
             StreamRecord stream = catalog.require(key);
-            Placer placer = placerOf.apply(stream);
+            StreamPlacer placer = placerOf.apply(stream);
             change.streams()
                     .add(
                             placer.fits(stream.site().servers())
@@ -82,7 +82,7 @@ public final class MoveDecisions {
         });
     }
 
-    /** Moves all streams off a server. One that finds no other place keeps its replica there until {@link Upkeep} finds one. */
+    /** Moves all streams off a server. One that finds no other place keeps its replica there until {@link MetaMaintenance} finds one. */
     public CompletableFuture<?> evacuate(String server) {
         List<StreamKey> keys = new ArrayList<>();
         return meta.group()
@@ -133,8 +133,8 @@ public final class MoveDecisions {
 
     private static void restart(StreamRecord stream, CatalogChange change) {
         Move move = moveOf(stream);
-        Site empty =
-                new Site(change.revision(), move.target().group(), move.target().servers());
+        Assignment empty =
+                new Assignment(change.revision(), move.target().group(), move.target().servers());
         change.streams().add(stream.moving(new Move(empty, 0, move.since(), move.origin())));
     }
 

@@ -61,8 +61,8 @@ public record RescueDecisions(MetaContext meta) {
      * because it needs the servers that are missing.
      */
     private static StreamRecord continued(StreamRecord stream, Continuation how, GroupRecord next) {
-        UnaryOperator<Site> renamed = site -> site.group() == how.earlier()
-                ? new Site(
+        UnaryOperator<Assignment> renamed = site -> site.group() == how.earlier()
+                ? new Assignment(
                         site.copy(), next.id(), next.servers().stream().sorted().toList())
                 : site;
         Move move = how.isLossless() && !stream.movesInPlace() ? stream.move() : null;

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.meta;
 
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
-import dev.natsbroker.broker.jetstream.peer.Roster;
+import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param roster who leads
  * @param stream a stream with replicas
  */
-public record SiblingGroups(Catalog catalog, Roster roster, StreamRecord stream) {
+public record SiblingGroups(Catalog catalog, LivePeers roster, StreamRecord stream) {
     /**
      * Whether the stream can move in place. The catalog tells the version of a server that is down. Of the others it may be wrong: what this server
      * stored while it ran version 0.2.0 lacks that field.

@@ -37,7 +37,7 @@ public record StepDownDecisions(MetaContext meta) {
                 throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
             }
             StreamRecord stream = siblings.stream();
-            Site target = new Site(change.revision(), group.id(), stream.site().servers());
+            Assignment target = new Assignment(change.revision(), group.id(), stream.site().servers());
             change.streams()
                     .add(stream.moving(
                             new Move(target, change.revision(), meta.clock().now(), stream.config(), true)));

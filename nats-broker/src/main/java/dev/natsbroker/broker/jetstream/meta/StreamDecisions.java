@@ -40,7 +40,7 @@ public final class StreamDecisions {
             StreamConfig existing = admission.find(config.name());
             if (existing == null) {
                 admission.requirePlace(config);
-                Site site = meta.placer(account.name(), config, cluster).place(change);
+                Assignment site = meta.placer(account.name(), config, cluster).place(change);
                 change.streams()
                         .add(new StreamRecord(account.name(), meta.clock().now(), config, site, null));
             } else if (!StreamConfigRules.isSame(config, existing)) {
@@ -79,7 +79,7 @@ public final class StreamDecisions {
         if (moves && stream.move() != null) {
             throw JetStreamError.STREAM_MOVE_IN_PROGRESS.toException();
         }
-        Placer placer = moves
+        StreamPlacer placer = moves
                 ? meta.placerAnywhere(stream, config, meta.clusterOf(stream), Set.of())
                 : meta.placerInCluster(stream, config, Set.of());
         if (scales || moves) {
@@ -121,7 +121,7 @@ public final class StreamDecisions {
             if (!catalog.overlapping(found.account, found.config.subjects()).isEmpty()) {
                 throw JetStreamError.STREAM_SUBJECT_OVERLAP.toException();
             }
-            Site site = new Site(change.revision(), Site.NO_GROUP, List.of(found.server));
+            Assignment site = new Assignment(change.revision(), Assignment.NO_GROUP, List.of(found.server));
             change.streams().add(new StreamRecord(found.account, found.created, found.config, site, null));
         });
     }

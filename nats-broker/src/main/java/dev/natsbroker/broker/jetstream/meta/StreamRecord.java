@@ -20,7 +20,7 @@ public record StreamRecord(
         String account,
         Instant created,
         StreamConfig config,
-        Site site,
+        Assignment site,
         @Nullable Move move,
         List<String> evacuated) {
 
@@ -34,7 +34,7 @@ public record StreamRecord(
     }
 
     /** A stream that may stay on its servers. */
-    public StreamRecord(String account, Instant created, StreamConfig config, Site site, @Nullable Move move) {
+    public StreamRecord(String account, Instant created, StreamConfig config, Assignment site, @Nullable Move move) {
         this(account, created, config, site, move, List.of());
     }
 
@@ -54,7 +54,7 @@ public record StreamRecord(
     }
 
     /** Where it is, and where it goes. */
-    public List<Site> sites() {
+    public List<Assignment> sites() {
         return move == null ? List.of(site) : List.of(site, move.target());
     }
 
@@ -66,7 +66,7 @@ public record StreamRecord(
         return new StreamRecord(account, created, config, site, changed, evacuated);
     }
 
-    StreamRecord arrivedAt(Site target) {
+    StreamRecord arrivedAt(Assignment target) {
         return new StreamRecord(account, created, config, target, null, evacuated);
     }
 

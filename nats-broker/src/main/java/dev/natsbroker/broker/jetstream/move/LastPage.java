@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.move;
 
 import dev.natsbroker.broker.jetstream.engine.ConsumerDefinition;
-import dev.natsbroker.broker.jetstream.engine.StreamCopy;
+import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import java.util.LinkedHashMap;
@@ -26,7 +26,7 @@ public record LastPage(StreamConfig config, byte[] note, List<Kept> consumers) {
     public record Kept(byte[] definition, byte[] state) {}
 
     /** The page of a stream. */
-    public static LastPage read(StreamCopy copy) {
+    public static LastPage read(StreamReplica copy) {
         return new LastPage(
                 copy.definition().config(),
                 copy.store().note(),
@@ -37,7 +37,7 @@ public record LastPage(StreamConfig config, byte[] note, List<Kept> consumers) {
     }
 
     /** Puts it in the place of what the copy has. */
-    public void apply(StreamCopy copy) {
+    public void apply(StreamReplica copy) {
         Map<ConsumerDefinition, ConsumerState> states = new LinkedHashMap<>();
         for (Kept kept : consumers) {
             ConsumerState state = new ConsumerState();

@@ -35,14 +35,14 @@ public final class Calls implements AutoCloseable {
     private final String self;
     private final String topic;
     private final PeerNetwork network;
-    private final Pace pace;
+    private final ClusterClock pace;
     private final AtomicLong numbers;
     private final Map<Long, CompletableFuture<ByteBuffer>> unanswered = new ConcurrentHashMap<>();
     private final Map<String, Function<ByteBuffer, CompletableFuture<byte[]>>> handlers = new ConcurrentHashMap<>();
     private final Runnable listening;
 
     /** @param firstNumber random, so that a late answer to an earlier run of this server matches no question */
-    public Calls(String self, String clusterId, PeerNetwork network, Pace pace, long firstNumber) {
+    public Calls(String self, String clusterId, PeerNetwork network, ClusterClock pace, long firstNumber) {
         this.self = self;
         this.topic = "calls-" + clusterId;
         this.network = network;
@@ -133,13 +133,13 @@ public final class Calls implements AutoCloseable {
     }
 
     private void handle(String from, long number, String name, ByteBuffer body) {
-        handlers.getOrDefault(name, unknown -> Attempts.unavailable())
+        handlers.getOrDefault(name, unknown -> Retries.unavailable())
                 .apply(body)
                 .whenComplete((answer, failure) -> {
                     if (failure == null) {
                         send(from, ANSWER, number, "", answer);
                     } else {
-                        send(from, REFUSAL, number, "", Codec.encode(refusalOf(Attempts.causeOf(failure))));
+                        send(from, REFUSAL, number, "", Codec.encode(refusalOf(Retries.causeOf(failure))));
                     }
                 });
     }

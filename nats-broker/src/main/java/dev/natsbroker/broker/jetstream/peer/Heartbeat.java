@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Heartbeat(
         ServerProfile profile,
-        @Nullable Charter charter,
+        @Nullable BootstrapRecord charter,
         String backs,
         Map<Long, Long> leads,
         @Nullable List<Usage> usage,

@@ -1,10 +1,10 @@
 package dev.natsbroker.broker.jetstream.replica;
 
-import dev.natsbroker.broker.jetstream.peer.Attempts;
 import dev.natsbroker.broker.jetstream.peer.Call;
-import dev.natsbroker.broker.replication.ForgottenException;
+import dev.natsbroker.broker.jetstream.peer.Retries;
+import dev.natsbroker.broker.replication.CompactedException;
 import dev.natsbroker.broker.replication.GroupStatus;
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.io.IOException;
 import java.time.Duration;
@@ -51,11 +51,11 @@ final class CheckpointFetch {
 
     /** The least index of a checkpoint that {@code log} continues: an older one is no use to its replica. */
     private static CompletableFuture<Long> startOf(ReplicatedLog log) {
-        return log.read(LogMark.START, 1)
+        return log.read(LogPosition.START, 1)
                 .handle((piece, failure) ->
-                        failure != null && Attempts.causeOf(failure) instanceof ForgottenException forgotten
+                        failure != null && Retries.causeOf(failure) instanceof CompactedException forgotten
                                 ? forgotten.index()
-                                : LogMark.START.index());
+                                : LogPosition.START.index());
     }
 
     /** Names the servers to ask while no voters are known. Called before the log is opened. */
@@ -74,7 +74,7 @@ final class CheckpointFetch {
      * @param trustsOwn whether this replica's manifest says what its files hold
      */
     CompletableFuture<Replacement> fetch(ReplicatedLog log, long index, boolean trustsOwn) {
-        return new Attempts(context.pace(), lane)
+        return new Retries(context.pace(), lane)
                 .await(
                         HEARTBEAT_PATIENCE,
                         () -> isCancelled || !others(log.status()).isEmpty())
@@ -146,7 +146,7 @@ final class CheckpointFetch {
     private CompletableFuture<Void> verify(String server, Manifest manifest) {
         return context.write(lane, () -> state.verify(files.incoming(), manifest))
                 .whenComplete((done, failure) -> {
-                    if (failure != null && Attempts.causeOf(failure) instanceof DamagedReplicaException damage) {
+                    if (failure != null && Retries.causeOf(failure) instanceof DamagedReplicaException damage) {
                         ask(
                                 server,
                                 CopyCalls.DAMAGE,
@@ -156,6 +156,6 @@ final class CheckpointFetch {
     }
 
     private <Q, A> CompletableFuture<A> ask(String server, Call<Q, A> call, Q question) {
-        return isCancelled ? Attempts.unavailable() : context.calls().ask(server, call.about(group), question, lane);
+        return isCancelled ? Retries.unavailable() : context.calls().ask(server, call.about(group), question, lane);
     }
 }

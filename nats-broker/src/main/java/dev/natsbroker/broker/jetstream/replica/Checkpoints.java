@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.replica;
 
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -64,8 +64,8 @@ final class Checkpoints {
 
     /** The latest checkpoint up to which the log may forget, unless that was returned before; else null. */
     @Nullable
-    LogMark release(ReplicaState state) {
-        LogMark mark = null;
+    LogPosition release(ReplicaState state) {
+        LogPosition mark = null;
         while (!unreleased.isEmpty()
                 && state.mayForget(unreleased.element().mark().index())) {
             released = unreleased.remove();
@@ -114,7 +114,7 @@ final class Checkpoints {
 
     /** @param committed completes when all that was captured is committed */
     CompletableFuture<Void> write(
-            ReplicaState.Capture capture, CompletableFuture<LogMark> committed, boolean lacksNothing) {
+            ReplicaState.Capture capture, CompletableFuture<LogPosition> committed, boolean lacksNothing) {
         isRunning = true;
         isRequested = false;
         startAt(last, isComplete);
@@ -140,7 +140,7 @@ final class Checkpoints {
                 });
     }
 
-    private Manifest write(ReplicaState.Capture capture, LogMark mark) throws IOException {
+    private Manifest write(ReplicaState.Capture capture, LogPosition mark) throws IOException {
         capture.write().run();
         Manifest manifest = new Manifest(mark, capture.folders(), capture.note().get());
         files.write(manifest);

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.jetstream.replica;
 
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.disk.Folders;
-import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ final class CopySource {
         Manifest manifest = checkpoints.toSkipTo(index);
         if (manifest.mark().index() < index) {
             checkpoints.request();
-            return Attempts.unavailable();
+            return Retries.unavailable();
         }
         return CompletableFuture.completedFuture(manifest);
     }
@@ -59,7 +59,7 @@ final class CopySource {
         Manifest manifest = checkpoints.last();
         if (manifest.mark().index() < index || !checkpoints.isComplete()) {
             checkpoints.request();
-            return Attempts.unavailable();
+            return Retries.unavailable();
         }
         usedAt = context.pace().nanoTime();
         if (offer == null || offer.isCompletedExceptionally()) {
@@ -82,13 +82,13 @@ final class CopySource {
     CompletableFuture<byte[]> read(CopyCalls.Piece piece) {
         CompletableFuture<CopyCalls.Offer> present = offer;
         if (present == null || !present.isDone() || present.join().number() != piece.offer()) {
-            return Attempts.unavailable();
+            return Retries.unavailable();
         }
         usedAt = context.pace().nanoTime();
         Path path = files.data().resolve(present.join().files().get(piece.file()));
         return context.read(lane, () -> read(path, piece.position()))
                 .thenCompose(
-                        bytes -> offer == present ? CompletableFuture.completedFuture(bytes) : Attempts.unavailable());
+                        bytes -> offer == present ? CompletableFuture.completedFuture(bytes) : Retries.unavailable());
     }
 
     private byte[] read(Path path, long position) throws IOException {

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.replica;
 
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import java.util.List;
 
 /**
@@ -10,8 +10,8 @@ import java.util.List;
  * @param folders the folders that count; others are removed
  * @param note the rest of the state; empty before the first checkpoint
  */
-public record Manifest(LogMark mark, List<String> folders, byte[] note) {
+public record Manifest(LogPosition mark, List<String> folders, byte[] note) {
 
     /** Of a replica that has applied nothing. */
-    static final Manifest EMPTY = new Manifest(LogMark.START, List.of(), new byte[0]);
+    static final Manifest EMPTY = new Manifest(LogPosition.START, List.of(), new byte[0]);
 }

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.replica;
 
 import dev.natsbroker.broker.disk.Disk;
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ManifestFile(Disk disk, Path folder) {
 
-    private record Marked(LogMark mark) {}
+    private record Marked(LogPosition mark) {}
 
     Path original() {
         return folder.resolve("manifest");
@@ -34,7 +34,7 @@ record ManifestFile(Disk disk, Path folder) {
 
     /** Where the checkpoint stands, without the work of decoding its state; null if both files are damaged or missing. */
     @Nullable
-    LogMark mark() throws IOException {
+    LogPosition mark() throws IOException {
         Marked found = read(Marked.class);
         return found == null ? null : found.mark();
     }

@@ -2,11 +2,11 @@ package dev.natsbroker.broker.jetstream.replica;
 
 import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
-import dev.natsbroker.broker.jetstream.peer.Attempts;
+import dev.natsbroker.broker.jetstream.peer.Retries;
+import dev.natsbroker.broker.replication.CompactedException;
 import dev.natsbroker.broker.replication.Consensus;
-import dev.natsbroker.broker.replication.ForgottenException;
 import dev.natsbroker.broker.replication.GroupStatus;
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -56,22 +56,22 @@ public final class Replica {
     private final Checkpoints checkpoints;
     private final CopySource copies;
     private final CheckpointFetch fetch;
-    private final Trouble trouble;
+    private final ReplicaProblems trouble;
     private final Candidacy candidacy;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     private volatile @Nullable ReplicatedLog log;
     private volatile @Nullable Instant leaderSince;
-    private volatile LogMark applied = LogMark.START;
+    private volatile LogPosition applied = LogPosition.START;
     private volatile Condition condition = Condition.UNLOADED;
     private volatile long completeAt = -1;
     private long committed = -1;
     /** Up to this index there is nothing more to read. */
     private long exhausted = -1;
     /** The term that this server has won, and what it has to apply before it leads. */
-    private @Nullable LogMark elected;
+    private @Nullable LogPosition elected;
 
-    private @Nullable Term term;
+    private @Nullable LeaderTerm term;
     /** The least index of the checkpoint that has to be copied. */
     private volatile long wantedCopy = NO_COPY;
 
@@ -91,14 +91,14 @@ public final class Replica {
         this.checkpoints = new Checkpoints(context, lane, files);
         this.copies = new CopySource(context, lane, files, checkpoints);
         this.fetch = new CheckpointFetch(context, lane, group, files, state);
-        this.trouble = new Trouble(context.log(), group);
+        this.trouble = new ReplicaProblems(context.log(), group);
         this.candidacy = new Candidacy(context);
         this.retryAt = context.pace().nanoTime();
     }
 
     /** Opens the log, see {@link Consensus.Membership}. Called in the background, until it succeeds. */
     public void open(Map<String, String> founding, boolean isFounding, String firstLeader) throws IOException {
-        LogMark checkpoint = files.mark();
+        LogPosition checkpoint = files.mark();
         Folders.make(context.disk(), files.log());
         fetch.knowFounders(founding.keySet());
         log = context.consensus()
@@ -109,7 +109,7 @@ public final class Replica {
                 .answer(
                         CopyCalls.MANIFEST.about(group),
                         lane,
-                        index -> isSound() ? copies.manifest(index) : Attempts.unavailable());
+                        index -> isSound() ? copies.manifest(index) : Retries.unavailable());
         context.calls().answer(CopyCalls.OFFER.about(group), lane, this::offer);
         context.calls().answer(CopyCalls.PIECE.about(group), lane, copies::read);
         context.calls().answer(CopyCalls.DAMAGE.about(group), lane, finding -> {
@@ -208,7 +208,7 @@ public final class Replica {
         if (isSound() && state.isComplete()) {
             completeAt = Math.max(completeAt, applied.index());
         }
-        LogMark released = isClosing ? null : checkpoints.release(state);
+        LogPosition released = isClosing ? null : checkpoints.release(state);
         if (released != null) {
             log().checkpointed(released);
         }
@@ -222,7 +222,7 @@ public final class Replica {
         if (committed > Math.max(applied.index(), exhausted)) {
             run(this::follow);
         } else if (elected != null && applied.index() >= elected.index()) {
-            term = new Term(elected.term(), log(), applied, checkpoints::grown);
+            term = new LeaderTerm(elected.term(), log(), applied, checkpoints::grown);
             leaderSince = context.clock().now();
             state.lead(term);
         }
@@ -240,7 +240,7 @@ public final class Replica {
 
     private void run(Supplier<CompletableFuture<Void>> work) {
         isBusy = true;
-        Attempts.guarded(work)
+        Retries.guarded(work)
                 .whenCompleteAsync(
                         (done, failure) -> {
                             isBusy = false;
@@ -298,12 +298,12 @@ public final class Replica {
     }
 
     private void checkpoint() {
-        Attempts.guarded(() -> {
+        Retries.guarded(() -> {
                     ReplicaState.Capture capture = state.capture();
                     if (capture == null) {
                         return CompletableFuture.<Void>completedFuture(null);
                     }
-                    CompletableFuture<LogMark> mark =
+                    CompletableFuture<LogPosition> mark =
                             term == null ? CompletableFuture.completedFuture(applied) : term.committed();
                     return checkpoints
                             .write(
@@ -321,7 +321,7 @@ public final class Replica {
     private CompletableFuture<CopyCalls.Offer> offer(long index) {
         return isSound() && state.isComplete() && !checkpoints.isWriting()
                 ? copies.offer(index)
-                : Attempts.unavailable();
+                : Retries.unavailable();
     }
 
     private CompletableFuture<Void> copy() {
@@ -337,7 +337,7 @@ public final class Replica {
                 })
                 .exceptionally(failure -> {
                     report("waits for the checkpoint of another server ("
-                            + Attempts.causeOf(failure).getMessage() + "): start those that are down");
+                            + Retries.causeOf(failure).getMessage() + "): start those that are down");
                     retryAt = context.pace().nanoTime() + TICK.toNanos();
                     return null;
                 });
@@ -358,15 +358,15 @@ public final class Replica {
 
     /** The state cannot be trusted any more: it is loaded again, with the manifest of another server if {@code failure} says that its own is damaged. */
     public void fail(Throwable failure) {
-        Throwable cause = Attempts.causeOf(failure);
-        if (cause instanceof ForgottenException forgotten) {
+        Throwable cause = Retries.causeOf(failure);
+        if (cause instanceof CompactedException forgotten) {
             wantCopy(forgotten.index());
             return;
         }
         if (cause instanceof DamagedReplicaException) {
             report("is damaged and is repaired from another server; check this server's disk: " + cause.getMessage());
             isDamaged = true;
-            wantCopy(LogMark.START.index());
+            wantCopy(LogPosition.START.index());
         } else if (!(cause instanceof JetStreamException)) {
             report("has failed and is tried again; check this server's disk and its free space: " + cause);
             retryAt = context.pace().nanoTime() + RETRY.toNanos();
@@ -396,7 +396,7 @@ public final class Replica {
 
     /** A term is never led twice: its blocks that are still on their way would be missed. */
     private void endTerm() {
-        Term ended = term;
+        LeaderTerm ended = term;
         if (ended != null) {
             term = null;
             leaderSince = null;
@@ -450,12 +450,12 @@ public final class Replica {
         public void leading(long number, long index) {
             note(() -> {
                 committed = Math.max(committed, index);
-                elected = new LogMark(number, index);
+                elected = new LogPosition(number, index);
             });
         }
 
         @Override
-        public void confirmed(LogMark mark) {
+        public void confirmed(LogPosition mark) {
             note(() -> {
                 committed = Math.max(committed, mark.index());
                 if (term != null) {

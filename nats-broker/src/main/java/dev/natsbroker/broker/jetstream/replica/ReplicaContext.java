@@ -3,8 +3,8 @@ package dev.natsbroker.broker.jetstream.replica;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.SideBySide;
 import dev.natsbroker.broker.jetstream.peer.Calls;
-import dev.natsbroker.broker.jetstream.peer.Pace;
-import dev.natsbroker.broker.jetstream.peer.Roster;
+import dev.natsbroker.broker.jetstream.peer.ClusterClock;
+import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.replication.Consensus;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
@@ -31,8 +31,8 @@ public record ReplicaContext(
         String self,
         Consensus consensus,
         Calls calls,
-        Roster roster,
-        Pace pace,
+        LivePeers roster,
+        ClusterClock pace,
         BrokerClock clock,
         Disk disk,
         Executor background,

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.jetstream.replica;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.Folders;
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -53,8 +53,8 @@ record ReplicaFiles(Disk disk, Path root) {
     }
 
     /** Where the last checkpoint stands, without the work of decoding the state in its manifest. */
-    LogMark mark() throws IOException {
-        LogMark found = manifestIn(data()).mark();
+    LogPosition mark() throws IOException {
+        LogPosition found = manifestIn(data()).mark();
         return found != null
                 ? found
                 : Objects.requireNonNullElse(manifest(), Manifest.EMPTY).mark();

@@ -64,7 +64,7 @@ public interface ReplicaState {
     CompletableFuture<Void> apply(List<ByteBuffer> blocks);
 
     /** Everything is applied, and this server leads. The blocks that it proposes are not passed to {@link #apply} when they are confirmed. */
-    void lead(Term term);
+    void lead(LeaderTerm term);
 
     /**
      * This server leads no more.

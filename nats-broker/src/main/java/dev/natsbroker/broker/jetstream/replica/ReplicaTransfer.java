@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.replica;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.replication.Consensus;
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -61,7 +61,7 @@ public record ReplicaTransfer(ReplicaContext context, Place earlier, Place next)
         Disk disk = context.disk();
         Folders.remove(disk, to.log());
         Folders.make(disk, to.log());
-        LogMark checkpoint = from.mark();
+        LogPosition checkpoint = from.mark();
         boolean isCopied = context.consensus()
                 .continueLog(membership(earlier, from, checkpoint), membership(next, to, checkpoint), role);
         if (!isCopied) {
@@ -76,7 +76,7 @@ public record ReplicaTransfer(ReplicaContext context, Place earlier, Place next)
         return isCopied;
     }
 
-    private static Consensus.Membership membership(Place place, ReplicaFiles files, LogMark checkpoint) {
+    private static Consensus.Membership membership(Place place, ReplicaFiles files, LogPosition checkpoint) {
         return new Consensus.Membership(place.group, files.log(), place.founders, false, "", checkpoint);
     }
 

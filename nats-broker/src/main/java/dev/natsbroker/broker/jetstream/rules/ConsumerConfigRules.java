@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.rules;
 
-import static dev.natsbroker.broker.jetstream.rules.Refusals.refuseIf;
+import static dev.natsbroker.broker.jetstream.rules.Rejections.refuseIf;
 
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
@@ -54,8 +54,8 @@ public final class ConsumerConfigRules {
         checkWaits(config);
         checkAckByFlowControl(config);
         checkBackoffLength(config);
-        if (Names.lengthOf(config.description()) > Refusals.DESCRIPTION_LENGTH_MAX) {
-            throw JetStreamError.CONSUMER_DESCRIPTION_TOO_LONG.toException(Refusals.DESCRIPTION_LENGTH_MAX);
+        if (Names.lengthOf(config.description()) > Rejections.DESCRIPTION_LENGTH_MAX) {
+            throw JetStreamError.CONSUMER_DESCRIPTION_TOO_LONG.toException(Rejections.DESCRIPTION_LENGTH_MAX);
         }
         if (config.isPush()) {
             checkPush(config, stream);
@@ -178,8 +178,8 @@ public final class ConsumerConfigRules {
         refuseIf(
                 hasBothNames && !config.name().equals(config.durableName()),
                 JetStreamError.CONSUMER_CREATE_DURABLE_AND_NAME_MISMATCH);
-        if (Refusals.lengthOf(config.metadata()) > Refusals.METADATA_LENGTH_MAX) {
-            throw JetStreamError.CONSUMER_METADATA_LENGTH.toException(Refusals.METADATA_LENGTH_MAX / 1024 + "KB");
+        if (Rejections.lengthOf(config.metadata()) > Rejections.METADATA_LENGTH_MAX) {
+            throw JetStreamError.CONSUMER_METADATA_LENGTH.toException(Rejections.METADATA_LENGTH_MAX / 1024 + "KB");
         }
         PriorityRules.check(config);
     }

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.rules;
 
-import static dev.natsbroker.broker.jetstream.rules.Refusals.refuseIf;
-import static dev.natsbroker.broker.jetstream.rules.Refusals.repairs;
+import static dev.natsbroker.broker.jetstream.rules.Rejections.refuseIf;
+import static dev.natsbroker.broker.jetstream.rules.Rejections.repairs;
 
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
@@ -94,11 +94,11 @@ public final class StreamConfigRules {
         refuseIf(!Names.isValid(config.name()), "stream name is required and can not contain '.', '*', '>', '\\', '/'");
         refuseIf(Names.isTooLong(config.name()), "stream name is too long, maximum allowed is " + Names.LENGTH_MAX);
         refuseIf(
-                Names.lengthOf(config.description()) > Refusals.DESCRIPTION_LENGTH_MAX,
-                "stream description is too long, maximum allowed is " + Refusals.DESCRIPTION_LENGTH_MAX);
+                Names.lengthOf(config.description()) > Rejections.DESCRIPTION_LENGTH_MAX,
+                "stream description is too long, maximum allowed is " + Rejections.DESCRIPTION_LENGTH_MAX);
         refuseIf(
-                Refusals.lengthOf(config.metadata()) > Refusals.METADATA_LENGTH_MAX,
-                "stream metadata exceeds maximum size of " + Refusals.METADATA_LENGTH_MAX + " bytes");
+                Rejections.lengthOf(config.metadata()) > Rejections.METADATA_LENGTH_MAX,
+                "stream metadata exceeds maximum size of " + Rejections.METADATA_LENGTH_MAX + " bytes");
     }
 
     private static StreamConfig withNumbers(StreamConfig config, boolean isPedantic) {

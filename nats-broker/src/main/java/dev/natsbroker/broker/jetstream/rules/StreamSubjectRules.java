@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.rules;
 
-import static dev.natsbroker.broker.jetstream.rules.Refusals.refuseIf;
+import static dev.natsbroker.broker.jetstream.rules.Rejections.refuseIf;
 
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
@@ -50,7 +50,7 @@ final class StreamSubjectRules {
                 .filter(later -> Subjects.collides(later, subject))
                 .findFirst()
                 .orElseThrow();
-        return Refusals.invalidConfig("subject " + quoted(subject) + " overlaps with " + quoted(other));
+        return Rejections.invalidConfig("subject " + quoted(subject) + " overlaps with " + quoted(other));
     }
 
     /** An acknowledgement would answer the server's own requests. */

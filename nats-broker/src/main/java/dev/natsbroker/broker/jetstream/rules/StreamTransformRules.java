@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.rules;
 
-import static dev.natsbroker.broker.jetstream.rules.Refusals.refuseIf;
-import static dev.natsbroker.broker.jetstream.rules.Refusals.repairs;
+import static dev.natsbroker.broker.jetstream.rules.Rejections.refuseIf;
+import static dev.natsbroker.broker.jetstream.rules.Rejections.repairs;
 
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.Republish;
@@ -62,7 +62,7 @@ final class StreamTransformRules {
         try {
             parse(republish.source(), republish.destination());
         } catch (InvalidMappingException e) {
-            throw Refusals.invalidConfig("stream configuration for republish with transform from '" + republish.source()
+            throw Rejections.invalidConfig("stream configuration for republish with transform from '" + republish.source()
                     + "' to '" + republish.destination() + "' not valid");
         }
         return config.toBuilder().republish(republish).build();

@@ -21,7 +21,7 @@ final class FilterMatcher {
         this.filters = filters;
     }
 
-    /** Goes on with the index, see {@link Steps#step}: for many filters that takes some time. */
+    /** Goes on with the index, see {@link IncrementalTask#step}: for many filters that takes some time. */
     int prepare(int work) {
         if (filters.size() <= FEW || indexed == filters.size()) {
             return work;

@@ -109,7 +109,7 @@ public final class MatchedSubjects {
     /**
      * Looks at subjects that are not known yet, so that {@link #next} and {@link #messages} need not.
      *
-     * @return what is left of the work, as {@link Steps#step} says
+     * @return what is left of the work, as {@link IncrementalTask#step} says
      */
     int prepare(int work) {
         if (all || literal) {

@@ -85,7 +85,7 @@ public interface StreamStore extends AutoCloseable {
      */
     default long purge(byte[] filter, long belowSequence, long keep) {
         Purge purge = beginPurge(filter, belowSequence, keep);
-        Steps.finish(purge);
+        IncrementalTask.finish(purge);
         return purge.removed();
     }
 
@@ -141,7 +141,7 @@ public interface StreamStore extends AutoCloseable {
      * Gets ready to answer for a filter: looks at the subjects, which takes its time if there are many.
      *
      * @param filter the same object as in the questions
-     * @return what is left of the work, as {@link Steps#step} says
+     * @return what is left of the work, as {@link IncrementalTask#step} says
      */
     int prepare(SubjectFilter filter, int work);
 

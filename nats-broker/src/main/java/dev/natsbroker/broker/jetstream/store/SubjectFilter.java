@@ -73,7 +73,7 @@ public final class SubjectFilter {
     /**
      * Makes ready for {@link #matches}, which takes its time with many filters.
      *
-     * @return what is left of the work, as {@link Steps#step} says
+     * @return what is left of the work, as {@link IncrementalTask#step} says
      */
     public int prepare(int work) {
         return matcher.prepare(work);

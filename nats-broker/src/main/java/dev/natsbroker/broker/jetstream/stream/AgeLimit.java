@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.stream;
 
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.jetstream.store.Steps;
+import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
@@ -28,7 +28,7 @@ final class AgeLimit {
     /** So many messages that go later than others are passed over before others of the lane get a turn. */
     private static final int PASSED_MAX = 1_024;
 
-    /** What it costs to read a message and to remove it, in the units of {@link Steps#step}. */
+    /** What it costs to read a message and to remove it, in the units of {@link IncrementalTask#step}. */
     private static final int COST = 4;
 
     private static final int GONE_MAX = 1_024;
@@ -175,7 +175,7 @@ final class AgeLimit {
         }
     }
 
-    /** Removes some of what is too old by now, see {@link Steps#step}. */
+    /** Removes some of what is too old by now, see {@link IncrementalTask#step}. */
     private int expireSome(int work) {
         int left = work;
         try {

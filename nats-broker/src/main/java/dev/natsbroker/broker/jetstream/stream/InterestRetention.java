@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.jetstream.stream;
 
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
+import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
-import dev.natsbroker.broker.jetstream.store.Steps;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
@@ -14,7 +14,7 @@ import java.util.function.Predicate;
  * Removes messages that no consumer needs any more, from streams with interest and work-queue retention. Owned by the lane.
  */
 final class InterestRetention {
-    /** What it costs to read a message and to ask a consumer, in the units of {@link Steps#step}. */
+    /** What it costs to read a message and to ask a consumer, in the units of {@link IncrementalTask#step}. */
     private static final int COST = 4;
 
     private final Stream stream;

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream;
 
-import dev.natsbroker.broker.jetstream.store.Steps;
+import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
@@ -10,7 +10,7 @@ import java.util.Arrays;
  * Finds the last message of each subject that matches, as of one sequence, in steps. Owned by the stream's lane, but for {@link #sorted}, which
  * is for whoever has it when all are found.
  */
-public final class LastOfSubjects implements Steps {
+public final class LastOfSubjects implements IncrementalTask {
     private final StreamStore store;
     private final SubjectFilter filter;
     private final long end;

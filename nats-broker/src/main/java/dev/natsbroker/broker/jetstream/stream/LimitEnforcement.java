@@ -2,11 +2,11 @@ package dev.natsbroker.broker.jetstream.stream;
 
 import dev.natsbroker.broker.jetstream.model.DiscardPolicy;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
-import dev.natsbroker.broker.jetstream.store.Steps;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
-import dev.natsbroker.broker.jetstream.stream.core.LongWork;
+import dev.natsbroker.broker.jetstream.stream.core.IncrementalTasks;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -105,14 +105,14 @@ final class LimitEnforcement {
      */
     void recover() {
         if (stream.config().maxMsgsPerSubject() > 0) {
-            Steps.finish(new Subjects());
+            IncrementalTask.finish(new Subjects());
         }
         enforceTotals(Integer.MAX_VALUE);
         stream.usage().flush();
     }
 
     /** Removes what subjects have beyond their limit. */
-    private final class Subjects implements Steps {
+    private final class Subjects implements IncrementalTask {
         private final Deque<byte[]> beyond = new ArrayDeque<>();
         private int next;
         private boolean isAtEnd;
@@ -145,7 +145,7 @@ final class LimitEnforcement {
 
         /** Looks at some subjects; returns the work. */
         private int look(int work) {
-            int looks = Math.min(work, LongWork.TURN);
+            int looks = Math.min(work, IncrementalTasks.TURN);
             long max = stream.config().maxMsgsPerSubject();
             next = stream.store()
                     .subjects(SubjectFilter.ALL, next, looks, (subject, offset, length, count, first, last) -> {
@@ -160,7 +160,7 @@ final class LimitEnforcement {
     }
 
     /** Brings the stream within its limits, as they are at each step. */
-    private final class Enforcement implements Steps {
+    private final class Enforcement implements IncrementalTask {
         private final CompletableFuture<Void> done = new CompletableFuture<>();
         private final Subjects subjects = new Subjects();
         private final boolean withSubjects;

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.stream;
 
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
-import dev.natsbroker.broker.jetstream.stream.core.LongWork;
+import dev.natsbroker.broker.jetstream.stream.core.IncrementalTasks;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ public final class ReadyFilter {
 
     /** Whether {@link #sort} takes so long that the lane should not do it. */
     public boolean isLong() {
-        return lasts != null && lasts.count() > LongWork.TURN;
+        return lasts != null && lasts.count() > IncrementalTasks.TURN;
     }
 
     /** To be called on any thread that nobody waits for, before {@link #during}. */

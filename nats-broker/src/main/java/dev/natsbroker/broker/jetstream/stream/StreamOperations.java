@@ -48,9 +48,9 @@ public final class StreamOperations {
      * @param deletedDetails whether deleted sequences are listed
      * @param subjectsFilter which subjects are listed; null or empty for none
      */
-    public StreamState state(boolean deletedDetails, @Nullable String subjectsFilter) {
+    public StreamSummary state(boolean deletedDetails, @Nullable String subjectsFilter) {
         StreamStore store = stream.store();
-        return new StreamState(
+        return new StreamSummary(
                 store.messages(),
                 store.bytes(),
                 store.firstSequence(),

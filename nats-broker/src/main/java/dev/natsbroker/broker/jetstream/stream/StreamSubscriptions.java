@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
 /** What a stream listens to: its subjects, and direct gets if it answers them. Owned by the lane. */
 final class StreamSubscriptions {
 
-    /** What a subscription costs, in the units of {@link dev.natsbroker.broker.jetstream.store.Steps#step}. */
+    /** What a subscription costs, in the units of {@link dev.natsbroker.broker.jetstream.store.IncrementalTask#step}. */
     private static final int COST = 4;
 
     private final Stream stream;

@@ -10,7 +10,7 @@ import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.Page;
 import dev.natsbroker.broker.monitoring.Query;
 import dev.natsbroker.broker.replication.GroupStatus;
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.runtime.Durations;
 import java.time.Instant;
 import java.util.Map;
@@ -97,7 +97,7 @@ public final class RaftzSource {
     private Group shown(ClusterFigures.Group group, String account) {
         ReplicaStatus status = group.status();
         GroupStatus log = status.log();
-        LogMark last = log.stored().last();
+        LogPosition last = log.stored().last();
         return new Group(
                 idOf(view.serverName()),
                 group.isLeader() ? "LEADER" : "FOLLOWER",

@@ -1,10 +1,10 @@
 package dev.natsbroker.broker.monitoring.meters;
 
-import dev.natsbroker.broker.monitoring.jetstream.JetStreamSurvey;
-import dev.natsbroker.broker.monitoring.jetstream.JetStreamSurvey.ConsumerFigures;
-import dev.natsbroker.broker.monitoring.jetstream.JetStreamSurvey.ConsumerKey;
-import dev.natsbroker.broker.monitoring.jetstream.JetStreamSurvey.StreamKey;
-import dev.natsbroker.broker.monitoring.jetstream.JetStreamSurvey.Sums;
+import dev.natsbroker.broker.monitoring.jetstream.JetStreamStats;
+import dev.natsbroker.broker.monitoring.jetstream.JetStreamStats.ConsumerFigures;
+import dev.natsbroker.broker.monitoring.jetstream.JetStreamStats.ConsumerKey;
+import dev.natsbroker.broker.monitoring.jetstream.JetStreamStats.StreamKey;
+import dev.natsbroker.broker.monitoring.jetstream.JetStreamStats.Sums;
 import dev.natsbroker.broker.monitoring.jetstream.StreamFigures;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
@@ -29,7 +29,7 @@ final class JetStreamAssetMeters {
     private record Figure<V>(MultiGauge gauge, ToDoubleFunction<V> value) {}
 
     private final MeterRegistry registry;
-    private final Supplier<JetStreamSurvey> survey;
+    private final Supplier<JetStreamStats> survey;
     private final List<Figure<Sums>> ofAccounts = new ArrayList<>();
     private final List<Figure<StreamFigures>> ofStreams = new ArrayList<>();
     private final List<Figure<ConsumerFigures>> ofConsumers = new ArrayList<>();
@@ -38,7 +38,7 @@ final class JetStreamAssetMeters {
     private Set<ConsumerKey> consumers = Set.of();
 
     /** @param survey the newest survey at the time a meter is read */
-    JetStreamAssetMeters(MeterRegistry registry, Supplier<JetStreamSurvey> survey) {
+    JetStreamAssetMeters(MeterRegistry registry, Supplier<JetStreamStats> survey) {
         this.registry = registry;
         this.survey = survey;
         add(ofAccounts, "account.streams", "Streams of an account", Sums::streams);
@@ -63,24 +63,24 @@ final class JetStreamAssetMeters {
     }
 
     /** Registers the meters of what is new in {@code seen}, and removes those of what is gone. */
-    void show(JetStreamSurvey seen) {
+    void show(JetStreamStats seen) {
         accounts = show(
                 accounts,
                 seen.accounts(),
                 ofAccounts,
-                JetStreamSurvey::accounts,
+                JetStreamStats::accounts,
                 account -> Tags.of("account", account));
         streams = show(
                 streams,
                 seen.streams(),
                 ofStreams,
-                JetStreamSurvey::streams,
+                JetStreamStats::streams,
                 key -> Tags.of("account", key.account(), "stream", key.stream()));
         consumers = show(
                 consumers,
                 seen.consumers(),
                 ofConsumers,
-                JetStreamSurvey::consumers,
+                JetStreamStats::consumers,
                 key -> Tags.of("account", key.account(), "stream", key.stream(), "consumer", key.consumer()));
     }
 
@@ -88,7 +88,7 @@ final class JetStreamAssetMeters {
             Set<K> before,
             Map<K, V> seen,
             List<Figure<V>> figures,
-            Function<JetStreamSurvey, Map<K, V>> kind,
+            Function<JetStreamStats, Map<K, V>> kind,
             Function<K, Tags> tags) {
         if (seen.keySet().equals(before)) {
             return before;

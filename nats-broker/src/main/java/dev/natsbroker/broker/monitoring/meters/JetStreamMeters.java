@@ -6,7 +6,7 @@ import dev.natsbroker.broker.jetstream.engine.LaneFigures;
 import dev.natsbroker.broker.jetstream.engine.StorageUsage;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.JetStreamView;
-import dev.natsbroker.broker.monitoring.jetstream.JetStreamSurvey;
+import dev.natsbroker.broker.monitoring.jetstream.JetStreamStats;
 import dev.natsbroker.broker.monitoring.jetstream.LaneInquiry;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
@@ -40,7 +40,7 @@ final class JetStreamMeters implements AutoCloseable {
     private final JetStreamAssetMeters assets;
     private final List<Meter> meters = new ArrayList<>();
     private final ReentrantLock looking = new ReentrantLock();
-    private volatile JetStreamSurvey survey = JetStreamSurvey.NONE;
+    private volatile JetStreamStats survey = JetStreamStats.NONE;
     private volatile Instant lookedAt = Instant.MIN;
     private volatile @Nullable ClusterFigures cluster;
     private volatile boolean closed;
@@ -155,7 +155,7 @@ final class JetStreamMeters implements AutoCloseable {
     }
 
     /** What was seen at most a second ago; whoever comes while another thread looks gets what was seen before. */
-    private JetStreamSurvey current() {
+    private JetStreamStats current() {
         if (!closed && isStale() && looking.tryLock()) {
             try {
                 look();
@@ -180,7 +180,7 @@ final class JetStreamMeters implements AutoCloseable {
     private void look() {
         if (isStale()) {
             lookedAt = broker.now(); // first: what is registered below may be read at once
-            survey = JetStreamSurvey.of(view, options, survey);
+            survey = JetStreamStats.of(view, options, survey);
             cluster = new LaneInquiry().cluster(view);
             assets.show(survey);
         }
@@ -192,7 +192,7 @@ final class JetStreamMeters implements AutoCloseable {
         closed = true;
         looking.lock();
         try {
-            survey = JetStreamSurvey.NONE;
+            survey = JetStreamStats.NONE;
             assets.show(survey);
             meters.forEach(registry::remove);
         } finally {

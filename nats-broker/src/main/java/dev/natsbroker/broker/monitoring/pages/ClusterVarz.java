@@ -5,8 +5,8 @@ import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.config.WriteTimeoutPolicy;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.ReportedCluster;
 import dev.natsbroker.broker.monitoring.ServersView;
-import dev.natsbroker.broker.monitoring.ShownCluster;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,7 +44,7 @@ record ClusterVarz(
         InetSocketAddress address = servers == null ? null : servers.clusterAddress();
         String name = servers == null ? null : servers.clusterName();
         if (name == null || address == null) {
-            String ofGateway = view.options().gateway().enabled() ? ShownCluster.of(view) : null;
+            String ofGateway = view.options().gateway().enabled() ? ReportedCluster.of(view) : null;
             return ofGateway == null ? Map.of() : Map.of("name", ofGateway);
         }
         ClusterOptions options = view.options().cluster();

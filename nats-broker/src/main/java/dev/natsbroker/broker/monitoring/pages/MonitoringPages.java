@@ -4,7 +4,7 @@ import dev.natsbroker.broker.monitoring.BadQueryException;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.Page;
 import dev.natsbroker.broker.monitoring.Pages;
-import dev.natsbroker.broker.monitoring.ProcessFigures;
+import dev.natsbroker.broker.monitoring.ProcessStats;
 import dev.natsbroker.broker.monitoring.Query;
 import dev.natsbroker.broker.monitoring.jetstream.JszOptions;
 import dev.natsbroker.broker.monitoring.jetstream.JszSource;
@@ -59,7 +59,7 @@ public final class MonitoringPages implements Pages {
             byPath.put(
                     IndexPage.SCRIPT, (query, counted) -> Page.resource("status.js", "text/javascript; charset=utf-8"));
         }
-        VarzSource varz = new VarzSource(view, requests, ProcessFigures.ofThisProcess());
+        VarzSource varz = new VarzSource(view, requests, ProcessStats.ofThisProcess());
         addCounted("/varz", query -> Page.json(varz.read()));
     }
 

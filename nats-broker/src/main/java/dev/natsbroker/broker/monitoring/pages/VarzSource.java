@@ -12,7 +12,7 @@ import dev.natsbroker.broker.config.WriteTimeoutPolicy;
 import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.LostConnections;
-import dev.natsbroker.broker.monitoring.ProcessFigures;
+import dev.natsbroker.broker.monitoring.ProcessStats;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.monitoring.Traffic;
 import dev.natsbroker.broker.protocol.ServerInfo;
@@ -31,14 +31,14 @@ public final class VarzSource {
 
     private final BrokerView view;
     private final RequestCounts requests;
-    private final ProcessFigures process;
+    private final ProcessStats process;
     private final CertificateExpiry certificate = new CertificateExpiry();
     private final CertificateExpiry clusterCertificate = new CertificateExpiry();
     private final CertificateExpiry gatewayCertificate = new CertificateExpiry();
     private final CertificateExpiry leafCertificate = new CertificateExpiry();
     private final CertificateExpiry webSocketCertificate = new CertificateExpiry();
 
-    public VarzSource(BrokerView view, RequestCounts requests, ProcessFigures process) {
+    public VarzSource(BrokerView view, RequestCounts requests, ProcessStats process) {
         this.view = view;
         this.requests = requests;
         this.process = process;

@@ -7,7 +7,7 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.replication.PeerNetwork;
-import dev.natsbroker.broker.replication.RareWarning;
+import dev.natsbroker.broker.replication.RateLimitedWarning;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
@@ -19,9 +19,9 @@ final class Inbox implements MessageSink {
 
     private final Map<String, PeerNetwork.Receiver> receivers = new ConcurrentHashMap<>();
     private final Reassembly reassembly = new Reassembly(INCOMPLETE_BYTES_MAX);
-    private final RareWarning dropped;
+    private final RateLimitedWarning dropped;
 
-    Inbox(RareWarning dropped) {
+    Inbox(RateLimitedWarning dropped) {
         this.dropped = dropped;
     }
 

@@ -31,7 +31,7 @@ final class Outbox {
     private final Sender sender;
     private final String address;
     private final long channel;
-    private final Ways ways;
+    private final PeerLinks ways;
     private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicBoolean isServed = new AtomicBoolean();
@@ -44,7 +44,7 @@ final class Outbox {
         this.sender = sender;
         this.address = address;
         this.channel = sender.channels().incrementAndGet();
-        this.ways = new Ways(sender.account().interest(), address);
+        this.ways = new PeerLinks(sender.account().interest(), address);
         this.loop = sender.firstLoop();
     }
 

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.cluster.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.natsbroker.broker.cluster.PeerInfo;
+import dev.natsbroker.broker.cluster.PeerHandshake;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,8 +18,8 @@ class GossipTest {
             '',                                 10.9.9.9,        6222
             """)
     void shouldConnectToTheAdvertisedAddress(String advertised, String host, int port) {
-        PeerInfo told =
-                PeerInfo.empty().with("host", "10.9.9.9").with("port", 6222).with("ip", advertised);
+        PeerHandshake told =
+                PeerHandshake.empty().with("host", "10.9.9.9").with("port", 6222).with("ip", advertised);
 
         RouteRequest request = Gossip.request(told, null);
 

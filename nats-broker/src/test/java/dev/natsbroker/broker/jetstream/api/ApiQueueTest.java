@@ -8,8 +8,8 @@ import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.LaneIntake;
 import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.message.MessageOrigin;
-import dev.natsbroker.broker.message.OriginInfo;
+import dev.natsbroker.broker.message.MessageSender;
+import dev.natsbroker.broker.message.SenderInfo;
 import dev.natsbroker.broker.routing.RoutedPublisher;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.runtime.ManualClock;
@@ -32,8 +32,8 @@ class ApiQueueTest {
     private static final ApiEndpoint CREATE =
             ApiEndpoint.of("STREAM.CREATE.*", "create", request -> new CompletableFuture<>());
 
-    private final MessageOrigin greedy = new Client();
-    private final MessageOrigin modest = new Client();
+    private final MessageSender greedy = new Client();
+    private final MessageSender modest = new Client();
     private final ManualClock clock = new ManualClock(Instant.EPOCH);
 
     @AutoClose
@@ -42,17 +42,17 @@ class ApiQueueTest {
     private final JetStreamOptions options =
             JetStreamOptions.builder().enabled(true).infoQueueLimit(200).build();
     private final List<ApiQueue.Entry> begun = new ArrayList<>();
-    private final ServedAccount account = account();
+    private final ApiAccount account = account();
     private final ApiQueue queue = new ApiQueue(lane, options, begun::add);
 
-    private static final class Client implements MessageOrigin {
+    private static final class Client implements MessageSender {
         @Override
-        public OriginInfo describe() {
+        public SenderInfo describe() {
             throw new IllegalStateException("nobody asks");
         }
     }
 
-    private ServedAccount account() {
+    private ApiAccount account() {
         Account core = new Account("A", false);
         Router router = new Router(new DeliveryBatch(0, () -> {}), new Random(1));
         ApiContext context = new ApiContext(
@@ -64,11 +64,11 @@ class ApiQueueTest {
                 options,
                 "S",
                 "2.15.1");
-        return new ServedAccount(
+        return new ApiAccount(
                 context, core, null, new RoutedPublisher(router, core, () -> 0), new RequestReports("S", null));
     }
 
-    private boolean offer(ApiEndpoint endpoint, MessageOrigin origin, String subject) {
+    private boolean offer(ApiEndpoint endpoint, MessageSender origin, String subject) {
         byte[] bytes = ("$JS.API." + subject).getBytes(StandardCharsets.UTF_8);
         Message message = new Message();
         message.point(bytes, 0, bytes.length, 0, 0);

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.jetstream.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.natsbroker.broker.jetstream.meta.Site;
+import dev.natsbroker.broker.jetstream.meta.Assignment;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.peer.Codec;
@@ -41,7 +41,7 @@ class EvacuationTest {
     @Test
     void shouldReadAStreamOfAnOlderCatalog() {
         StreamRecord stream = new StreamRecord(
-                "A", Instant.EPOCH, StreamConfig.builder().name("s").build(), new Site(1, 0, List.of("S1")), null);
+                "A", Instant.EPOCH, StreamConfig.builder().name("s").build(), new Assignment(1, 0, List.of("S1")), null);
         String older = new String(Codec.encode(stream), StandardCharsets.UTF_8).replace(",\"evacuated\":[]", "");
 
         StreamRecord read = Codec.decode(ByteBuffer.wrap(older.getBytes(StandardCharsets.UTF_8)), StreamRecord.class);

@@ -123,7 +123,7 @@ class StartAndCountTest {
                 fixture.lane.run(() -> fixture.stream().store().remove(1 + random.nextInt((int) last), false));
             } else if (random.nextInt(6) == 0) {
                 long below = fixture.stream().store().firstSequence() + random.nextInt(8);
-                byte[] filter = random.nextBoolean() ? new byte[] {'>'} : Ascii.of("s." + random.nextInt(4));
+                byte[] filter = random.nextBoolean() ? new byte[] {'>'} : AsciiBuffer.of("s." + random.nextInt(4));
                 fixture.lane.run(() -> fixture.stream().store().purge(filter, below, 0));
             }
             int at = step;

@@ -27,7 +27,7 @@ final class JournalRig {
     RecoveryReport report;
     JournalRecovery recovery;
     Journal journal;
-    RoomReserve reserve;
+    SpaceReserve reserve;
     long next;
 
     JournalRig(long seed) throws IOException {
@@ -63,7 +63,7 @@ final class JournalRig {
         assets.values().forEach(asset -> asset.dirty = false);
         sync = new SteppedSync();
         lane = new TestLane();
-        reserve = new RoomReserve(disk, STORE.resolve("reserve"), 2048);
+        reserve = new SpaceReserve(disk, STORE.resolve("reserve"), 2048);
         reserve.restore();
         journal = openLane(LANE, lane);
         assets.values().forEach(journal::register);

@@ -114,7 +114,7 @@ final class JournalSimulation {
         int count = 1 + random.nextInt(3);
         recovery.finish(assets.values(), count);
         sync = new SteppedSync();
-        RoomReserve reserve = new RoomReserve(disk, JournalRig.STORE.resolve("reserve"), options.reserveBytes());
+        SpaceReserve reserve = new SpaceReserve(disk, JournalRig.STORE.resolve("reserve"), options.reserveBytes());
         reserve.giveUp();
         reserve.restore();
         List<LaneState> opened = new ArrayList<>();

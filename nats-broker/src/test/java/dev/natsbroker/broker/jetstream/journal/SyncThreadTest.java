@@ -95,7 +95,7 @@ class SyncThreadTest {
                     lane,
                     sync,
                     lane,
-                    new RoomReserve(Disk.system(), journals.resolveSibling("reserve"), 4096));
+                    new SpaceReserve(Disk.system(), journals.resolveSibling("reserve"), 4096));
             end[0] = start + 1000 * (BlockFormat.ENTRY_HEADER_BYTES + 8L);
             for (int i = 0; i < 1000; i++) {
                 journal.append(1, (byte) 0, TestAsset.bytes(i, 8), 0, 8);

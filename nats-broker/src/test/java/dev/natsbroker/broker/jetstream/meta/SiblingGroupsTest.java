@@ -3,10 +3,10 @@ package dev.natsbroker.broker.jetstream.meta;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.peer.ClusterClock;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
-import dev.natsbroker.broker.jetstream.peer.Pace;
+import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.jetstream.peer.RecoveryStatus;
-import dev.natsbroker.broker.jetstream.peer.Roster;
 import dev.natsbroker.broker.jetstream.peer.ServerProfile;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,9 +19,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SiblingGroupsTest {
     private final Catalog catalog = new Catalog();
-    private final Roster roster = new Roster(new StoppedPace());
+    private final LivePeers roster = new LivePeers(new StoppedPace());
 
-    private static final class StoppedPace implements Pace {
+    private static final class StoppedPace implements ClusterClock {
         @Override
         public long nanoTime() {
             return 0;
@@ -58,7 +58,7 @@ class SiblingGroupsTest {
                             RecoveryStatus.NONE));
         }
         StreamRecord stream = new StreamRecord(
-                "A", Instant.EPOCH, StreamConfig.builder().name("s").build(), new Site(1, 1, List.of("a", "b")), null);
+                "A", Instant.EPOCH, StreamConfig.builder().name("s").build(), new Assignment(1, 1, List.of("a", "b")), null);
 
         assertThat(new SiblingGroups(catalog, roster, stream).areReachable()).isEqualTo(expected);
     }

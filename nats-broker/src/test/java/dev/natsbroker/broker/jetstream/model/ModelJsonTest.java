@@ -3,11 +3,11 @@ package dev.natsbroker.broker.jetstream.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.jetstream.info.AccountInfo;
-import dev.natsbroker.broker.jetstream.info.AccountLimits;
 import dev.natsbroker.broker.jetstream.info.AccountTier;
 import dev.natsbroker.broker.jetstream.info.ApiStats;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
+import dev.natsbroker.broker.jetstream.info.JetStreamAccountLimits;
 import dev.natsbroker.broker.jetstream.info.PriorityGroupState;
 import dev.natsbroker.broker.jetstream.info.SequenceInfo;
 import dev.natsbroker.broker.jetstream.info.StreamInfo;
@@ -108,7 +108,7 @@ class ModelJsonTest {
 
     @Test
     void shouldShowAnAccountAsTheReferenceDoes() {
-        AccountTier none = new AccountTier(0, 0, 0, 100, 5, 4, AccountLimits.UNLIMITED);
+        AccountTier none = new AccountTier(0, 0, 0, 100, 5, 4, JetStreamAccountLimits.UNLIMITED);
 
         assertThat(json(new AccountInfo(none, "", new ApiStats(5, 98, 88, 0), Map.of())))
                 .isEqualTo(

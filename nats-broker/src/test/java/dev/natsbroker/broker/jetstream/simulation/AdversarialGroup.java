@@ -1,10 +1,10 @@
 package dev.natsbroker.broker.jetstream.simulation;
 
 import dev.natsbroker.broker.replication.CommittedBlocks;
+import dev.natsbroker.broker.replication.CompactedException;
 import dev.natsbroker.broker.replication.Consensus;
-import dev.natsbroker.broker.replication.ForgottenException;
 import dev.natsbroker.broker.replication.GroupStatus;
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -188,7 +188,7 @@ final class AdversarialGroup {
                 && append(leader, proposed.peek())) {
             proposed.remove();
             leader.known = last();
-            leader.listener.confirmed(new LogMark(term, last()));
+            leader.listener.confirmed(new LogPosition(term, last()));
             members.values().forEach(member -> world.at(world.soon(10), () -> inform(member)));
             world.at(world.soon(10), this::commitNext);
         }
@@ -262,9 +262,9 @@ final class AdversarialGroup {
         }
 
         @Override
-        public CompletableFuture<CommittedBlocks> read(LogMark after, int bytesMax) {
+        public CompletableFuture<CommittedBlocks> read(LogPosition after, int bytesMax) {
             if (after.index() < stored.forgotten) {
-                return CompletableFuture.failedFuture(new ForgottenException(stored.forgotten));
+                return CompletableFuture.failedFuture(new CompactedException(stored.forgotten));
             }
             if (known <= after.index()) {
                 return CompletableFuture.completedFuture(new CommittedBlocks(List.of(), after));
@@ -279,7 +279,7 @@ final class AdversarialGroup {
                     .map(ByteBuffer::wrap)
                     .toList();
             return CompletableFuture.completedFuture(
-                    new CommittedBlocks(blocks, new LogMark(committed.get(end).term, end)));
+                    new CommittedBlocks(blocks, new LogPosition(committed.get(end).term, end)));
         }
 
         @Override
@@ -290,7 +290,7 @@ final class AdversarialGroup {
         }
 
         @Override
-        public void checkpointed(LogMark mark) {
+        public void checkpointed(LogPosition mark) {
             if (server.isAlive()) {
                 stored.forgotten = Math.max(stored.forgotten, mark.index());
                 stored.last = Math.max(stored.last, mark.index());
@@ -347,7 +347,7 @@ final class AdversarialGroup {
                             : Set.copyOf(voters), // a member learns them from its log
                     followers,
                     null,
-                    new GroupStatus.Stored(stored.forgotten + 1, new LogMark(0, stored.last), 0, ""));
+                    new GroupStatus.Stored(stored.forgotten + 1, new LogPosition(0, stored.last), 0, ""));
         }
 
         @Override

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.cluster.RescueReport;
-import dev.natsbroker.broker.jetstream.meta.Site;
+import dev.natsbroker.broker.jetstream.meta.Assignment;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -104,7 +104,7 @@ class LostMajorityTest {
         world.after(Duration.ofMillis(500), Runnable::run, () -> hearOldVersion(listener));
     }
 
-    private Site siteOf(String name) {
+    private Assignment siteOf(String name) {
         return metaLeader()
                 .ask(node -> CompletableFuture.completedFuture(node.member()
                         .meta()

@@ -22,7 +22,7 @@ import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.Nuid;
-import dev.natsbroker.broker.jetstream.peer.Surroundings;
+import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreOptions;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.LaneIntake;
@@ -207,12 +207,12 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         return new StorageParts(JOURNAL, SMALL_FILES, sync, background, UnaryOperator.identity(), () -> {});
     }
 
-    private Surroundings surroundings(int expected) {
+    private Topology surroundings(int expected) {
         Set<String> connected = world.servers.values().stream()
                 .filter(other -> world.connects(this, other))
                 .map(other -> other.name)
                 .collect(Collectors.toSet());
-        return new Surroundings(cluster, expected, connected.size(), connected, Surroundings.Gateways.NONE, false);
+        return new Topology(cluster, expected, connected.size(), connected, Topology.Gateways.NONE, false);
     }
 
     long storedBytes() {

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.simulation;
 
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
-import dev.natsbroker.broker.jetstream.peer.Pace;
+import dev.natsbroker.broker.jetstream.peer.ClusterClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,7 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /** The time, the chance and the servers of a simulation. Everything that happens is an event in one queue. */
-final class World implements Pace {
+final class World implements ClusterClock {
 
     private record Event(long atNanos, long number, Runnable task) {}
 

@@ -184,7 +184,7 @@ public final class StreamFixture implements AutoCloseable {
         return memory;
     }
 
-    public StreamState state() {
+    public StreamSummary state() {
         return lane.ask(() -> stream.operations().state(true, ">"));
     }
 

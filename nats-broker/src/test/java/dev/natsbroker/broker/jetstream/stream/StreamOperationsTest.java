@@ -54,7 +54,7 @@ class StreamOperationsTest {
             }
             run(s, o -> o.delete(2, true));
             run(s, o -> o.delete(5, true));
-            StreamState state = s.state();
+            StreamSummary state = s.state();
             assertThat(state.messages()).isEqualTo(3);
             assertThat(state.bytes()).isEqualTo(60);
             assertThat(state.deleted()).containsExactly(2L, 5L);

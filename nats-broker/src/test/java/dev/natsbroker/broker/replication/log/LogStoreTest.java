@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.disk.SimulatedDisk;
-import dev.natsbroker.broker.replication.ForgottenException;
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.CompactedException;
+import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.runtime.Sweep;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -96,7 +96,7 @@ class LogStoreTest {
 
     private LogStore liveUntilCrash(LogStore store, Random random) throws IOException {
         disk.takeImageAfter(random.nextInt(80), random.nextInt(4) > 0);
-        Outline before;
+        LogIndex before;
         Vote voted;
         do {
             before = store.outline();
@@ -112,25 +112,25 @@ class LogStoreTest {
     }
 
     private static void change(LogStore store, Random random) throws IOException {
-        Outline log = store.outline();
+        LogIndex log = store.outline();
         long any = random.nextLong(log.base().index(), log.last().index() + 1);
         long term = Math.max(log.last().term(), store.vote().term());
         switch (random.nextInt(12)) {
             case 0, 1 -> store.vote(new Vote(term + 1, "somebody"));
             case 2, 3 -> store.truncate(any + 1);
             case 4 -> store.forget(any, 2000);
-            case 5 -> store.restartAfter(new Base(new LogMark(term + 1, any + 3), null));
+            case 5 -> store.restartAfter(new LogBase(new LogPosition(term + 1, any + 3), null));
             case 6 -> store.settle(true);
             default -> append(store, term, 1 + random.nextInt(5));
         }
     }
 
-    private static void assertBetween(Outline before, Outline after, LogStore recovered) throws IOException {
-        Outline found = recovered.outline();
-        Outline ofBase = found.base().equals(before.base()) ? before : after;
+    private static void assertBetween(LogIndex before, LogIndex after, LogStore recovered) throws IOException {
+        LogIndex found = recovered.outline();
+        LogIndex ofBase = found.base().equals(before.base()) ? before : after;
         assertThat(found.base()).isEqualTo(ofBase.base());
         for (long index = found.base().index() + 1; index <= found.last().index(); index++) {
-            LogMark mark = found.markAt(index);
+            LogPosition mark = found.markAt(index);
             assertThat(ofBase.contains(mark) || after.contains(mark)).isTrue();
             assertThat(recovered.read(index, index, 1)).containsExactly(entry(mark.term(), index));
         }
@@ -205,9 +205,9 @@ class LogStoreTest {
 
         store.forget(50, 10_000);
 
-        Base base = open().outline().base();
+        LogBase base = open().outline().base();
         assertThat(base.index()).isBetween(20L, 45L);
         assertThat(base.members()).isEqualTo(entry(1, base.index() / 7 * 7));
-        assertThatThrownBy(() -> open().read(base.index(), 59, 1)).isInstanceOf(ForgottenException.class);
+        assertThatThrownBy(() -> open().read(base.index(), 59, 1)).isInstanceOf(CompactedException.class);
     }
 }

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.replication.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.Parts;
 import dev.natsbroker.broker.replication.log.Entry;
 import java.nio.ByteBuffer;
@@ -19,8 +19,8 @@ class AppendBytesTest {
 
     @Test
     void shouldKeepTheBytesOfARequest() {
-        Append request = new Append(
-                9, 2, 5, 3, new LogMark(8, 6), new LogMark(7, 4), true, List.of(new Entry(9, 7, 10, bytes("cafe"))));
+        AppendEntries request = new AppendEntries(
+                9, 2, 5, 3, new LogPosition(8, 6), new LogPosition(7, 4), true, List.of(new Entry(9, 7, 10, bytes("cafe"))));
         ByteBuffer pinned = bytes("""
                 0000000000000009 0000000000000002 0000000000000005 0000000000000003
                 0000000000000008 0000000000000006 0000000000000007 0000000000000004 01
@@ -28,18 +28,18 @@ class AppendBytesTest {
                 """);
 
         assertThat(Parts.join(request.toParts())).isEqualTo(pinned.array()).hasSize(request.length());
-        assertThat(Append.read(pinned)).isEqualTo(request);
+        assertThat(AppendEntries.read(pinned)).isEqualTo(request);
     }
 
     @Test
     void shouldKeepTheBytesOfAnAnswer() {
-        Appended answer = new Appended(8, 2, 9, true, 7, 5, 3);
+        AppendReply answer = new AppendReply(8, 2, 9, true, 7, 5, 3);
         ByteBuffer pinned = bytes("""
                 0000000000000008 0000000000000002 0000000000000009 01
                 0000000000000007 0000000000000005 0000000000000003
                 """);
 
         assertThat(answer.toBytes()).isEqualTo(pinned.array());
-        assertThat(Appended.read(pinned)).isEqualTo(answer);
+        assertThat(AppendReply.read(pinned)).isEqualTo(answer);
     }
 }

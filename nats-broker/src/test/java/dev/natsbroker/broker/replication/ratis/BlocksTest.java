@@ -3,7 +3,7 @@ package dev.natsbroker.broker.replication.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.replication.CommittedBlocks;
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.log.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,12 +23,12 @@ class BlocksTest {
     }
 
     private CommittedBlocks read(long committed) throws IOException {
-        return Blocks.read((from, to, bytesMax) -> List.of(log.get((int) from)), LogMark.START, committed, 1);
+        return Blocks.read((from, to, bytesMax) -> List.of(log.get((int) from)), LogPosition.START, committed, 1);
     }
 
     @Test
     void shouldHoldBackABlockUntilItIsWhole() throws IOException {
-        assertThat(read(1)).isEqualTo(new CommittedBlocks(List.of(), LogMark.START));
+        assertThat(read(1)).isEqualTo(new CommittedBlocks(List.of(), LogPosition.START));
         assertThat(read(2).blocks()).extracting(ByteBuffer::remaining).containsExactly(2 * Entry.BYTES_MAX + 1);
     }
 
@@ -37,7 +37,7 @@ class BlocksTest {
         log.set(2, new Entry(2, 2, Entry.MEMBERS, ByteBuffer.allocate(0)));
         log.addAll(entries(2, 3, new byte[5]));
 
-        assertThat(read(2)).isEqualTo(new CommittedBlocks(List.of(), new LogMark(2, 2)));
+        assertThat(read(2)).isEqualTo(new CommittedBlocks(List.of(), new LogPosition(2, 2)));
         assertThat(read(3).blocks()).extracting(ByteBuffer::remaining).containsExactly(5);
     }
 }

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.replication.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.replication.CommittedBlocks;
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.log.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -47,7 +47,7 @@ class ProposalTest {
             assertThat(write(proposal)).isTrue();
         }
         CommittedBlocks read = Blocks.read(
-                (from, to, bytesMax) -> List.of(log.get((int) from)), LogMark.START, log.size() - 1, Integer.MAX_VALUE);
+                (from, to, bytesMax) -> List.of(log.get((int) from)), LogPosition.START, log.size() - 1, Integer.MAX_VALUE);
         assertThat(read.blocks()).containsExactly(ByteBuffer.wrap(block));
     }
 }

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.replication.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.RaftInvariants;
 import dev.natsbroker.broker.replication.log.Entry;
 import dev.natsbroker.broker.runtime.Sweep;
@@ -26,7 +26,7 @@ class RandomFaultsTest {
     @TempDir
     Path directory;
 
-    private final Map<String, CompletableFuture<LogMark>> proposed = new LinkedHashMap<>();
+    private final Map<String, CompletableFuture<LogPosition>> proposed = new LinkedHashMap<>();
     private Random random;
     private TestGroup group;
 
@@ -79,9 +79,9 @@ class RandomFaultsTest {
         }
     }
 
-    private CompletableFuture<LogMark> propose(TestMember member, int padding) {
+    private CompletableFuture<LogPosition> propose(TestMember member, int padding) {
         String name = "block " + proposed.size();
-        CompletableFuture<LogMark> outcome = member.propose(name + " ".repeat(padding));
+        CompletableFuture<LogPosition> outcome = member.propose(name + " ".repeat(padding));
         proposed.put(name, outcome);
         return outcome;
     }
@@ -128,7 +128,7 @@ class RandomFaultsTest {
         group.wipe(member);
         // Blocks of several entries meet the entries that change the members.
         for (int i = 0; i < LARGE_BLOCKS && !member.votes(); i++) {
-            CompletableFuture<LogMark> outcome = propose(group.leader(), Entry.BYTES_MAX);
+            CompletableFuture<LogPosition> outcome = propose(group.leader(), Entry.BYTES_MAX);
             group.await("an outcome", outcome::isDone);
         }
         group.await("the admission", member::votes);

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.replication.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.disk.SimulatedDisk;
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.ReplicatedLogContract;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -57,7 +57,7 @@ class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
     void shouldKeepNoTailBeforeTheCheckpointsOfAllMembers() {
         found(3);
         group.commit("x".repeat(20_000)); // more than a file, less than the tail
-        LogMark mark = group.commit("checkpoint");
+        LogPosition mark = group.commit("checkpoint");
 
         group.members.forEach(member -> member.checkpoint(mark));
 
@@ -73,7 +73,7 @@ class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
         away.log.close();
         String missed = "x".repeat(20_000);
         group.commit(missed);
-        LogMark mark = group.commit("checkpoint");
+        LogPosition mark = group.commit("checkpoint");
 
         group.members.subList(0, 2).forEach(member -> member.checkpoint(mark));
         group.commit("last");
@@ -87,7 +87,7 @@ class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
     void shouldKeepTheTailOfTheLogWhileAMemberHasAnOlderCheckpoint() {
         found(3);
         group.commit("x".repeat(20_000));
-        LogMark mark = group.commit("checkpoint");
+        LogPosition mark = group.commit("checkpoint");
 
         for (int i = 0; i < 50; i++) {
             group.commit("more");
@@ -214,7 +214,7 @@ class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
         group.wipe(empty);
 
         group.await("the end of its term", () -> !leader.leads());
-        assertThat(empty.log.status().stored().last()).isEqualTo(LogMark.START);
+        assertThat(empty.log.status().stored().last()).isEqualTo(LogPosition.START);
     }
 
     @Test
@@ -353,7 +353,7 @@ class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
         found(1);
 
         for (Packet.Kind kind : Packet.Kind.values()) {
-            byte[] empty = Packet.head(kind, Peers.idOf("s9", "any"), Peers.idOf("s0", "store0"), Stamp.NONE);
+            byte[] empty = Packet.head(kind, Peers.idOf("s9", "any"), Peers.idOf("s0", "store0"), GenerationStamp.NONE);
             group.network.endOf("s9").send("s0", "raft-group", empty);
         }
         for (int kind = 0; kind < 10; kind++) {

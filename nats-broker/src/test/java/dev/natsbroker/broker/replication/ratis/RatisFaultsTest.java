@@ -3,7 +3,7 @@ package dev.natsbroker.broker.replication.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.natsbroker.broker.replication.LogMark;
+import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.log.Entry;
 import dev.natsbroker.broker.runtime.Await;
 import java.io.IOException;
@@ -100,7 +100,7 @@ class RatisFaultsTest implements PeerRpc.Sender {
                         .setServerRequest(from(candidate))
                         .setPreVote(true)
                         .setCandidateTerm(1)
-                        .setCandidateLastEntry(Protos.of(new LogMark(1, lastIndex)))
+                        .setCandidateLastEntry(Protos.of(new LogPosition(1, lastIndex)))
                         .build())
                 .getServerReply()
                 .getSuccess();

@@ -18,7 +18,7 @@ final class CheckpointCapture {
     private final StreamDescription description;
     private final Consumers consumers;
     private final MessageRemoval removal;
-    private final Remembered remembered;
+    private final StreamExtras remembered;
     /** Files that the next checkpoint does not name any more. */
     private List<Path> obsolete = new ArrayList<>();
     /** The checksum of the copy of deletions that was written last. */
@@ -29,7 +29,7 @@ final class CheckpointCapture {
             StreamDescription description,
             Consumers consumers,
             MessageRemoval removal,
-            Remembered remembered) {
+            StreamExtras remembered) {
         this.core = core;
         this.description = description;
         this.consumers = consumers;

@@ -37,7 +37,7 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
     private final LoggedChanges logged;
     private final MessageReading reading;
     private final Consumers consumers;
-    private final Remembered remembered;
+    private final StreamExtras remembered;
     private final CheckpointCapture checkpoints;
     private final StreamReplay replay;
 
@@ -57,7 +57,7 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
         this.logged = new LoggedChanges(core, entries, search, changes, removal);
         this.reading = new MessageReading(core, removal);
         this.consumers = new Consumers(core, entries, states);
-        this.remembered = new Remembered(core, entries);
+        this.remembered = new StreamExtras(core, entries);
         this.checkpoints = new CheckpointCapture(core, description, consumers, removal, remembered);
         this.replay = new StreamReplay(core, changes, remembered, consumers, this::describe);
         this.parts = new StoreParts(description, remembered, consumers, reading, changes, removal, replay, checkpoints);
@@ -364,8 +364,8 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
     }
 
     /** Finds out whether files have gone missing. */
-    public Stocktaking stocktaking() {
-        return new Stocktaking(core, parts);
+    public InventoryCheck stocktaking() {
+        return new InventoryCheck(core, parts);
     }
 
     /** Exchanges what is missing with other replicas. */

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
-import dev.natsbroker.broker.jetstream.store.Steps;
+import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import java.util.Arrays;
 import java.util.Objects;
@@ -84,7 +84,7 @@ final class MessageChanges {
 
     private void replayPurge(byte[] filter, long below, long jump) {
         core.dirty = true;
-        Steps.finish(purge(SubjectFilter.of(filter), filter, below));
+        IncrementalTask.finish(purge(SubjectFilter.of(filter), filter, below));
         if (jump > core.last) {
             skip(jump, 0);
         }

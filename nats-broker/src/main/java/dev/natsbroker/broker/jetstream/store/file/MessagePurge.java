@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
-import dev.natsbroker.broker.jetstream.store.Steps;
+import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import org.jspecify.annotations.Nullable;
 
@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Removes all messages that match a filter and lie below a sequence, the oldest first. It may go on in steps, with other changes in between:
  * these add nothing below. Owned by the stream's lane.
  */
-final class MessagePurge implements Steps {
+final class MessagePurge implements IncrementalTask {
     /** A message is looked at in that part of the time that its removal takes. */
     private static final int LOOKS = 16;
 

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
-import dev.natsbroker.broker.jetstream.store.Steps;
+import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -84,7 +84,7 @@ final class MessageRepair {
 
     /** Much quicker than one by one, for what limits have removed. */
     private void purgeUpTo(long sequence) {
-        Steps.finish(changes.purge(SubjectFilter.ALL, EVERYTHING, sequence + 1));
+        IncrementalTask.finish(changes.purge(SubjectFilter.ALL, EVERYTHING, sequence + 1));
     }
 
     /** No replica has these messages, as far as they are missing here. */

@@ -117,7 +117,7 @@ public final class StoreExport {
 
     private Inventory.Extent extent() {
         Inventory.Extent own =
-                Objects.requireNonNull(new Stocktaking(core, parts).take().extent());
+                Objects.requireNonNull(new InventoryCheck(core, parts).take().extent());
         return new Inventory.Extent(
                 0,
                 own.first(),

@@ -24,7 +24,7 @@ record StoreLoading(StreamCore core, StoreParts parts) {
         Disk disk = core.context.disk();
         FoundFiles found = FoundFiles.list(disk, core.files);
         loadDamage(found);
-        SegmentRest rest = new SegmentRest(core, !journalIsWhole);
+        SegmentSuffix rest = new SegmentSuffix(core, !journalIsWhole);
         StoreRecovery recovery = new StoreRecovery(core, rest);
         CheckpointFile checkpoint = recovery.readCheckpoint();
         if (!isDurable(checkpoint, expected)) {
@@ -34,7 +34,7 @@ record StoreLoading(StreamCore core, StoreParts parts) {
         if (checkpoint != null) {
             core.missing.load(checkpoint.missing());
         } else if (core.context.log().hasReplicas()) {
-            new Leftovers(core, rest, found).cutAfter(expected == null ? null : expected.extent());
+            new OrphanFiles(core, rest, found).cutAfter(expected == null ? null : expected.extent());
         }
         recovery.load(checkpoint, found);
         parts.replay().rest(rest);
@@ -59,7 +59,7 @@ record StoreLoading(StreamCore core, StoreParts parts) {
     void loadReplica(@Nullable Inventory expected, @Nullable Inventory target) throws IOException {
         boolean hasCheckpoint = load(true, expected);
         boolean isCutShort = expected == null || core.checkpointNumber > expected.checkpoint();
-        Stocktaking stocktaking = new Stocktaking(core, parts);
+        InventoryCheck stocktaking = new InventoryCheck(core, parts);
         if (expected != null) {
             stocktaking.begin(expected, hasCheckpoint);
         }

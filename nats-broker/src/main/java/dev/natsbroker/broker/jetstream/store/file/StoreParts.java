@@ -14,7 +14,7 @@ package dev.natsbroker.broker.jetstream.store.file;
  */
 record StoreParts(
         StreamDescription description,
-        Remembered remembered,
+        StreamExtras remembered,
         Consumers consumers,
         MessageReading reading,
         MessageChanges changes,

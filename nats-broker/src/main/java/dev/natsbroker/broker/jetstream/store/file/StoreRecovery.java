@@ -25,7 +25,7 @@ final class StoreRecovery {
     private final Disk disk;
     private final TableLoader loader;
     private final SegmentLosses losses;
-    private final SegmentRest rest;
+    private final SegmentSuffix rest;
 
     /** All segments that should be there, oldest first. */
     private final List<Segment> expected = new ArrayList<>();
@@ -37,7 +37,7 @@ final class StoreRecovery {
     private boolean complete = true;
 
     /** @param rest keeps what segments hold beyond the checkpoint, if the journal is damaged */
-    StoreRecovery(StreamCore core, SegmentRest rest) {
+    StoreRecovery(StreamCore core, SegmentSuffix rest) {
         this.core = core;
         this.rest = rest;
         this.losses = new SegmentLosses(core);
@@ -47,7 +47,7 @@ final class StoreRecovery {
 
     /** Loads the segments that {@code checkpoint} names, or all if there is none. */
     void load(@Nullable CheckpointFile checkpoint, FoundFiles found) throws IOException {
-        Leftovers leftovers = new Leftovers(core, rest, found);
+        OrphanFiles leftovers = new OrphanFiles(core, rest, found);
         leftovers.removeUnfinished();
         List<SegmentEntry> entries = checkpoint != null ? checkpoint.segments() : entriesOfFiles();
         complete = checkpoint != null;

@@ -22,12 +22,12 @@ final class StreamReplay {
 
     private final StreamCore core;
     private final MessageChanges changes;
-    private final Remembered remembered;
+    private final StreamExtras remembered;
     private final Consumers consumers;
     private final Description description;
     private final GroupReplay groups = new GroupReplay(this::apply);
-    private final LooseEntries loose = new LooseEntries(groups);
-    private SegmentRest rest;
+    private final UnframedEntries loose = new UnframedEntries(groups);
+    private SegmentSuffix rest;
 
     final HeldEntries held;
     /** Entries in a damaged piece that may be changes of this stream, and are not proven intact. */
@@ -43,7 +43,7 @@ final class StreamReplay {
     StreamReplay(
             StreamCore core,
             MessageChanges changes,
-            Remembered remembered,
+            StreamExtras remembered,
             Consumers consumers,
             Description description) {
         this.core = core;
@@ -51,12 +51,12 @@ final class StreamReplay {
         this.remembered = remembered;
         this.consumers = consumers;
         this.description = description;
-        this.rest = new SegmentRest(core, false);
+        this.rest = new SegmentSuffix(core, false);
         this.held = new HeldEntries(core);
     }
 
     /** Where to look for messages that the journal lacks. */
-    void rest(SegmentRest found) {
+    void rest(SegmentSuffix found) {
         rest = found;
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class SequenceIndex {
     private static final int FIRST_CAPACITY = 16;
 
-    private IndexPage[] pages = new IndexPage[2];
+    private SequencePage[] pages = new SequencePage[2];
     private int head;
     private int end;
     private long size;
@@ -24,21 +24,21 @@ final class SequenceIndex {
 
     /** The place of a message, 0 if there is none. */
     long place(long sequence) {
-        IndexPage page = page(sequence);
-        int slot = page == null ? IndexPage.NONE : page.slot(sequence);
+        SequencePage page = page(sequence);
+        int slot = page == null ? SequencePage.NONE : page.slot(sequence);
         return page == null || slot < 0 ? 0 : page.place(slot);
     }
 
     /** The id of the message's subject, -1 if there is no message. */
     int subject(long sequence) {
-        IndexPage page = page(sequence);
-        int slot = page == null ? IndexPage.NONE : page.slot(sequence);
-        return page == null || slot < 0 ? IndexPage.NONE : page.subject(slot);
+        SequencePage page = page(sequence);
+        int slot = page == null ? SequencePage.NONE : page.slot(sequence);
+        return page == null || slot < 0 ? SequencePage.NONE : page.subject(slot);
     }
 
     /** Adds a message after all others. */
     void append(long sequence, long place, int subject) {
-        IndexPage page = end > head ? pages[end - 1] : null;
+        SequencePage page = end > head ? pages[end - 1] : null;
         if (page == null || page.base != base(sequence)) {
             page = newPage(sequence);
         }
@@ -48,14 +48,14 @@ final class SequenceIndex {
 
     /** A message that is there has moved. */
     void move(long sequence, long place) {
-        IndexPage page = pages[search(sequence)];
+        SequencePage page = pages[search(sequence)];
         page.place(page.slot(sequence), place);
     }
 
     /** Forgets a message that is there. */
     void remove(long sequence) {
         int number = search(sequence);
-        IndexPage page = pages[number];
+        SequencePage page = pages[number];
         page.remove(page.slot(sequence));
         size--;
         if (number == end - 1) {
@@ -69,7 +69,7 @@ final class SequenceIndex {
     }
 
     void clear() {
-        pages = new IndexPage[2];
+        pages = new SequencePage[2];
         head = 0;
         end = 0;
         size = 0;
@@ -78,7 +78,7 @@ final class SequenceIndex {
     /** The first sequence at or after {@code from} with a message, 0 if there is none. */
     long next(long from) {
         for (int number = search(from); number < end; number++) {
-            IndexPage page = pages[number];
+            SequencePage page = pages[number];
             for (int i = page.firstSlot(from); i < page.slots(); i++) {
                 if (page.subject(i) >= 0) {
                     return page.sequence(i);
@@ -91,7 +91,7 @@ final class SequenceIndex {
     /** The last sequence at or before {@code upTo} with a message, 0 if there is none. */
     long previous(long upTo) {
         for (int number = lastAtOrBefore(upTo); number >= head; number--) {
-            IndexPage page = pages[number];
+            SequencePage page = pages[number];
             for (int i = page.lastSlot(upTo); i >= 0; i--) {
                 if (page.subject(i) >= 0) {
                     return page.sequence(i);
@@ -104,7 +104,7 @@ final class SequenceIndex {
     /** The first sequence from {@code from} to {@code upTo} (inclusive) whose subject matches, 0 if there is none. */
     long nextMatching(MatchedSubjects matched, long from, long upTo) {
         for (int number = search(from); number < end && pages[number].base <= upTo; number++) {
-            IndexPage page = pages[number];
+            SequencePage page = pages[number];
             int last = page.lastSlot(upTo);
             for (int i = page.firstSlot(from); i <= last; i++) {
                 int subject = page.subject(i);
@@ -119,9 +119,9 @@ final class SequenceIndex {
     /** The last sequence from {@code from} to {@code upTo} (inclusive) whose subject matches, 0 if there is none. */
     long previousMatching(MatchedSubjects matched, long from, long upTo) {
         for (int number = lastAtOrBefore(upTo);
-                number >= head && pages[number].base + IndexPage.SIZE > from;
+                number >= head && pages[number].base + SequencePage.SIZE > from;
                 number--) {
-            IndexPage page = pages[number];
+            SequencePage page = pages[number];
             int first = page.firstSlot(from);
             for (int i = page.lastSlot(upTo); i >= first; i--) {
                 int subject = page.subject(i);
@@ -137,7 +137,7 @@ final class SequenceIndex {
     long countMatching(MatchedSubjects matched, long from, long upTo) {
         long count = 0;
         for (int number = search(from); number < end && pages[number].base <= upTo; number++) {
-            IndexPage page = pages[number];
+            SequencePage page = pages[number];
             int last = page.lastSlot(upTo);
             for (int i = page.firstSlot(from); i <= last; i++) {
                 int subject = page.subject(i);
@@ -153,7 +153,7 @@ final class SequenceIndex {
     long count(long from) {
         long count = 0;
         for (int number = search(from); number < end; number++) {
-            IndexPage page = pages[number];
+            SequencePage page = pages[number];
             count += from > page.base ? page.live(page.firstSlot(from)) : page.live();
         }
         return count;
@@ -169,11 +169,11 @@ final class SequenceIndex {
         long expected = first;
         int start = search(first);
         int stop = (int)
-                Math.min(end, start + 2L + work / IndexPage.SIZE); // the first may have nothing after its beginning
+                Math.min(end, start + 2L + work / SequencePage.SIZE); // the first may have nothing after its beginning
         for (int number = start; number < stop; number++) {
-            IndexPage page = pages[number];
-            if (page.live() == IndexPage.SIZE && expected == page.base) {
-                expected += IndexPage.SIZE;
+            SequencePage page = pages[number];
+            if (page.live() == SequencePage.SIZE && expected == page.base) {
+                expected += SequencePage.SIZE;
                 continue;
             }
             for (int i = page.firstSlot(first); i < page.slots(); i++) {
@@ -195,7 +195,7 @@ final class SequenceIndex {
         return 0;
     }
 
-    private @Nullable IndexPage page(long sequence) {
+    private @Nullable SequencePage page(long sequence) {
         int number = search(sequence);
         return number < end && pages[number].base == base(sequence) ? pages[number] : null;
     }
@@ -214,11 +214,11 @@ final class SequenceIndex {
         if (base > pages[end - 1].base) {
             return end;
         }
-        int high = (int) Math.min(head + (base - pages[head].base >> IndexPage.BITS), end - 1);
+        int high = (int) Math.min(head + (base - pages[head].base >> SequencePage.BITS), end - 1);
         if (pages[high].base == base) {
             return high;
         }
-        int low = (int) Math.max(end - 1 - (pages[end - 1].base - base >> IndexPage.BITS), head);
+        int low = (int) Math.max(end - 1 - (pages[end - 1].base - base >> SequencePage.BITS), head);
         while (low < high) {
             int middle = low + high >>> 1;
             if (pages[middle].base < base) {
@@ -230,7 +230,7 @@ final class SequenceIndex {
         return low;
     }
 
-    private IndexPage newPage(long sequence) {
+    private SequencePage newPage(long sequence) {
         if (end > head && pages[end - 1].live() == 0) {
             drop(end - 1);
         } else if (end > head) {
@@ -239,15 +239,15 @@ final class SequenceIndex {
         if (end == pages.length) {
             makeRoom();
         }
-        boolean lone = head == end && sequence - base(sequence) < IndexPage.SIZE / 2;
-        IndexPage page = new IndexPage(base(sequence), lone ? FIRST_CAPACITY : IndexPage.SIZE);
+        boolean lone = head == end && sequence - base(sequence) < SequencePage.SIZE / 2;
+        SequencePage page = new SequencePage(base(sequence), lone ? FIRST_CAPACITY : SequencePage.SIZE);
         pages[end++] = page;
         return page;
     }
 
     private void makeRoom() {
         int count = end - head;
-        IndexPage[] target = head > pages.length >> 1 ? pages : new IndexPage[Math.max(2, pages.length * 2)];
+        SequencePage[] target = head > pages.length >> 1 ? pages : new SequencePage[Math.max(2, pages.length * 2)];
         System.arraycopy(pages, head, target, 0, count);
         clear(target, count, target == pages ? end : count);
         pages = target;
@@ -267,11 +267,11 @@ final class SequenceIndex {
     }
 
     @SuppressWarnings("NullAway") // entries before the head and from the end on are never read
-    private static void clear(IndexPage[] pages, int from, int to) {
+    private static void clear(SequencePage[] pages, int from, int to) {
         Arrays.fill(pages, from, to, null);
     }
 
     private static long base(long sequence) {
-        return sequence & -IndexPage.SIZE;
+        return sequence & -SequencePage.SIZE;
     }
 }

@@ -2,8 +2,8 @@ package dev.natsbroker.broker.jetstream.stream.core;
 
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.Purge;
-import dev.natsbroker.broker.jetstream.store.Steps;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ public final class StreamPurges {
     private static final byte[] EVERYTHING = {'>'};
 
     /** One purge, fulfilled with the number of messages that have gone. */
-    private final class Running extends CompletableFuture<Long> implements Steps {
+    private final class Running extends CompletableFuture<Long> implements IncrementalTask {
         private final Purge purge;
         /** Below this sequence nothing will be left; 0 if something may. */
         private final long emptyBelow;
@@ -85,7 +85,7 @@ public final class StreamPurges {
     public void tell(byte[] filter, long from, long to) {
         StreamStore store = stream.store();
         List<StreamListener> listeners = List.copyOf(stream.listeners());
-        int cost = 1 + (int) Math.min(LongWork.TURN, store.subjectCount() / SUBJECTS_OF_A_UNIT);
+        int cost = 1 + (int) Math.min(IncrementalTasks.TURN, store.subjectCount() / SUBJECTS_OF_A_UNIT);
         CompletableFuture<Void> done = new CompletableFuture<>();
         told = done;
         int[] next = {0};
@@ -126,7 +126,7 @@ public final class StreamPurges {
             if (deleted) {
                 purge.completeExceptionally(JetStreamError.STREAM_NOT_FOUND.toException());
             } else {
-                Steps.finish(purge);
+                IncrementalTask.finish(purge);
             }
         }
         running.clear();

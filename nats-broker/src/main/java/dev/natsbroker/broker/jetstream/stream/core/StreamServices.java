@@ -22,7 +22,7 @@ public record StreamServices(
         Lane lane,
         LaneIntake intake,
         CommitQueue commits,
-        LongWork work,
+        IncrementalTasks work,
         BrokerClock clock,
         RandomGenerator random,
         ServerLog log) {
@@ -34,7 +34,7 @@ public record StreamServices(
             BrokerClock clock,
             RandomGenerator random,
             ServerLog log) {
-        this(lane, intake, commits, new LongWork(lane), clock, random, log);
+        this(lane, intake, commits, new IncrementalTasks(lane), clock, random, log);
     }
 
     /** The same for the streams of another log on this lane. */

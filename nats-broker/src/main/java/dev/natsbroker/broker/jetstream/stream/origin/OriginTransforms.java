@@ -2,8 +2,8 @@ package dev.natsbroker.broker.jetstream.stream.origin;
 
 import dev.natsbroker.broker.jetstream.model.StreamSource;
 import dev.natsbroker.broker.jetstream.model.SubjectTransformConfig;
+import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
-import dev.natsbroker.broker.jetstream.store.Steps;
 import dev.natsbroker.broker.subject.InvalidMappingException;
 import dev.natsbroker.broker.subject.Matches;
 import dev.natsbroker.broker.subject.SubjectIndex;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * How subjects of an origin become subjects here: the first rule that matches counts. Few are tried one by one, many stand in an index, which is
  * made in steps. Owned by the lane.
  */
-final class OriginTransforms implements Steps {
+final class OriginTransforms implements IncrementalTask {
     private static final int FEW = 8;
     /** What it costs to put a rule into the index. */
     private static final int COST = 8;

@@ -32,7 +32,7 @@ final class SourceLink extends OriginLink {
     private final String range;
     private final boolean isNamedTwice;
     private final IncomingMessage incoming = new IncomingMessage();
-    private final SourcePlaces places;
+    private final SourcePositions places;
     private String identity = "";
     private boolean recreated;
 
@@ -40,7 +40,7 @@ final class SourceLink extends OriginLink {
     private boolean knowsPlace;
 
     /** @param isNamedTwice whether the configuration has more sources of the same stream */
-    SourceLink(StreamContext stream, StreamSource source, boolean isNamedTwice, SourcePlaces places) {
+    SourceLink(StreamContext stream, StreamSource source, boolean isNamedTwice, SourcePositions places) {
         super(stream, source);
         this.places = places;
         this.index = SourceHeader.indexOf(source);

@@ -18,12 +18,12 @@ public final class StreamOrigins {
     private final StreamContext stream;
     private final Map<String, SourceLink> sources = new LinkedHashMap<>();
     private final List<SourceScan> scans = new ArrayList<>();
-    private final SourcePlaces places;
+    private final SourcePositions places;
     private @Nullable MirrorLink mirror;
 
     public StreamOrigins(StreamContext stream) {
         this.stream = stream;
-        this.places = new SourcePlaces(stream, sources.values());
+        this.places = new SourcePositions(stream, sources.values());
     }
 
     /** Connects to the origins of the configuration. */

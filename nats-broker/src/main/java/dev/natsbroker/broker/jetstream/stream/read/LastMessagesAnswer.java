@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.stream.read;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
-import dev.natsbroker.broker.jetstream.stream.core.LongWork;
+import dev.natsbroker.broker.jetstream.stream.core.IncrementalTasks;
 import dev.natsbroker.broker.jetstream.stream.core.ReadableStream;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -68,7 +68,7 @@ final class LastMessagesAnswer implements DirectGetBatch.Answer {
     }
 
     private void find() {
-        int work = filter.isLiteral() ? LongWork.TURN : filter.prepare(LongWork.TURN);
+        int work = filter.isLiteral() ? IncrementalTasks.TURN : filter.prepare(IncrementalTasks.TURN);
         if (work == 0) {
             return;
         }

@@ -3,9 +3,9 @@ package dev.natsbroker.broker.jetstream.store.file;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.Purge;
-import dev.natsbroker.broker.jetstream.store.Steps;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.runtime.Seeds;
 import java.util.List;
@@ -56,7 +56,7 @@ class FileStorePurgeTest {
 
         // when
         append(store, "b");
-        Steps.finish(purge);
+        IncrementalTask.finish(purge);
         List<Long> left = sequences(store);
 
         // then

@@ -1,0 +1,143 @@
+package dev.natsbroker.broker.replication.log;
+
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A file of records: checksum, length, term, index, tag, data. The checksums are salted, so that nothing of what the file held in an earlier use
+ * passes for a record. One thread adds, any reads.
+ */
+final class LogSegment {
+    static final int HEAD_BYTES = 3 * Integer.BYTES + 2 * Long.BYTES;
+    private static final Pattern NAME = Pattern.compile("([0-7][0-9a-f]{15})-([0-9a-f]{8})\\.log");
+
+    private final Path path;
+    private final long first;
+    private final int salt;
+    private volatile int[] starts = new int[64];
+    private volatile int count;
+
+    private LogSegment(Path path, long first, int salt) {
+        this.path = path;
+        this.first = first;
+        this.salt = salt;
+    }
+
+    static LogSegment beginningAt(long first, Path directory) {
+        int salt = ThreadLocalRandom.current().nextInt();
+        HexFormat hex = HexFormat.of();
+        return new LogSegment(
+                directory.resolve(hex.toHexDigits(first) + "-" + hex.toHexDigits(salt) + ".log"), first, salt);
+    }
+
+    /** The segments in {@code directory} in their order, not read yet. */
+    static List<LogSegment> list(Disk disk, Path directory) throws IOException {
+        List<LogSegment> found = new ArrayList<>();
+        for (Path path : disk.list(directory)) {
+            Matcher name = NAME.matcher(String.valueOf(path.getFileName()));
+            if (name.matches()) {
+                found.add(new LogSegment(
+                        path, HexFormat.fromHexDigitsToLong(name.group(1)), HexFormat.fromHexDigits(name.group(2))));
+            }
+        }
+        return found;
+    }
+
+    Path path() {
+        return path;
+    }
+
+    long first() {
+        return first;
+    }
+
+    /** The index after its last entry. */
+    long next() {
+        return first + count;
+    }
+
+    int bytes() {
+        return startOf(next());
+    }
+
+    int startOf(long index) {
+        return starts[(int) (index - first)];
+    }
+
+    void add(Entry entry) {
+        int added = count + 1;
+        int[] grown = added < starts.length ? starts : Arrays.copyOf(starts, 2 * added);
+        grown[added] = grown[added - 1] + HEAD_BYTES + entry.length();
+        starts = grown;
+        count = added;
+    }
+
+    void endBefore(long index) {
+        count = (int) (Math.min(index, next()) - first);
+    }
+
+    /** What stands before the data of {@code entry}. */
+    ByteBuffer headOf(Entry entry) {
+        ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES).putInt(0).putInt(entry.length());
+        head.putLong(entry.term()).putLong(entry.index()).putInt(entry.tag());
+        CRC32C crc = new CRC32C();
+        crc.update(head.position(Integer.BYTES));
+        crc.update(entry.data().duplicate());
+        return head.putInt(0, (int) crc.getValue() ^ salt).flip();
+    }
+
+    /** The entry {@code index} at the position of {@code bytes}, which moves past it; null if anything else is there. */
+    @Nullable
+    Entry parse(ByteBuffer bytes, long index) {
+        if (bytes.remaining() < HEAD_BYTES) {
+            return null;
+        }
+        ByteBuffer head = bytes.slice(bytes.position(), HEAD_BYTES).position(Integer.BYTES);
+        int length = head.getInt();
+        if (length < 0 || length > bytes.remaining() - HEAD_BYTES) {
+            return null;
+        }
+        Entry entry = new Entry(
+                head.getLong(), head.getLong(), head.getInt(), bytes.slice(bytes.position() + HEAD_BYTES, length));
+        if (entry.index() != index || headOf(entry).getInt() != head.getInt(0)) {
+            return null;
+        }
+        bytes.position(bytes.position() + HEAD_BYTES + length);
+        return entry;
+    }
+
+    /** Reads the entry {@code from}, and those after it up to {@code to} that this file has, until they have {@code bytesMax}. */
+    List<Entry> read(Disk disk, long from, long to, int bytesMax) throws IOException {
+        long limit = Math.min(to + 1, next());
+        long end = from + 1;
+        while (end < limit && startOf(end) - startOf(from) < bytesMax) {
+            end++;
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(startOf(end) - startOf(from));
+        try (DiskFile file = disk.openExisting(path)) {
+            file.read(bytes, startOf(from));
+        }
+        bytes.flip();
+        List<Entry> entries = new ArrayList<>();
+        for (long index = from; index < end; index++) {
+            Entry entry = parse(bytes, index);
+            if (entry == null) {
+                throw new DamagedLogException("entry " + index + " in " + path + " has a wrong checksum");
+            }
+            entries.add(entry);
+        }
+        return entries;
+    }
+}

@@ -1,0 +1,115 @@
+package dev.natsbroker.broker.replication.ratis;
+
+import dev.natsbroker.broker.replication.log.DamagedLogException;
+import dev.natsbroker.broker.replication.log.Generations;
+import dev.natsbroker.broker.replication.log.LogStore;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.apache.ratis.protocol.RaftPeerId;
+
+/**
+ * Finds old copies of a disk, which have forgotten what they acknowledged and must not vote. Each packet says which {@linkplain Generations
+ * generation} its sender has, and which one it remembers of the receiver. Owned by the worker; any thread may send and receive.
+ */
+final class RollbackDetector {
+    private static final int BUSY_TICKS = 10;
+    private static final int IDLE_TICKS = 600;
+
+    /** For so long after its start a replica waits for the word of all members, before it takes part in an election without it. */
+    private static final int HEARING_TICKS = 10;
+
+    private final GroupContext group;
+    private final NodeTasks tasks;
+    private final RaftPeerId self;
+    private final Consumer<RaftPeerId> stampSender;
+    private final LogStore store;
+    private final Generations generations;
+    private volatile List<RaftPeerId> members = List.of();
+    private final Set<RaftPeerId> heard = ConcurrentHashMap.newKeySet();
+    private volatile long ticks;
+    private long advancedTick = -IDLE_TICKS;
+    private long advancedIndex;
+
+    /** @param stampSender sends a member a packet without content */
+    RollbackDetector(
+            GroupContext group, NodeTasks tasks, LogStore store, RaftPeerId self, Consumer<RaftPeerId> stampSender) {
+        this.group = group;
+        this.tasks = tasks;
+        this.store = store;
+        this.self = self;
+        this.stampSender = stampSender;
+        this.generations = store.generations();
+    }
+
+    /** Needed before the first packet. */
+    void members(List<RaftPeerId> present) {
+        members = present;
+    }
+
+    /** Without a leader the generation stands still: an old copy that runs alone must not catch up with what the others remember. */
+    void tick(boolean hasLeader) {
+        long tick = ticks;
+        ticks = tick + 1;
+        int pause = store.durable() == advancedIndex ? IDLE_TICKS : BUSY_TICKS;
+        if (tick - advancedTick >= pause && hasLeader) {
+            advancedTick = tick;
+            advancedIndex = store.durable();
+            tasks.inBackground(this::advance);
+        } else if (tick % BUSY_TICKS == 0) {
+            announce();
+        }
+    }
+
+    private void advance() throws IOException {
+        store.advanceGeneration();
+        tasks.execute(this::announce);
+    }
+
+    /** Followers send each other nothing else. */
+    private void announce() {
+        members.forEach(this::tell);
+    }
+
+    /** Sends a member nothing but a stamp. */
+    void tell(RaftPeerId member) {
+        if (members.contains(member) && !member.equals(self)) {
+            stampSender.accept(member);
+        }
+    }
+
+    /** Whether it has heard all members, or waited for them. Before that it must not vote: a member that knows better must not be outrun by one that does not. */
+    boolean hasHeardMembers() {
+        return ticks > HEARING_TICKS
+                || members.stream().allMatch(member -> heard.contains(member) || member.equals(self));
+    }
+
+    /**
+     * The stamp of a packet to {@code member}. With two members an old copy does no harm, because each commit and each election needs the other
+     * one. That one could not admit it again either, so it keeps quiet.
+     */
+    GenerationStamp stampFor(RaftPeerId member) {
+        return new GenerationStamp(generations.own(), members.size() > 2 ? generations.of(member.toString()) : 0);
+    }
+
+    /** Checks and notes the stamp of a packet, before its content has any effect. */
+    void received(RaftPeerId from, GenerationStamp stamp) throws DamagedLogException {
+        if (stamp.receiver() > generations.own()) {
+            throw new DamagedLogException("the log in " + group.membership.directory()
+                    + " is from an old copy of the disk: it has generation " + generations.own() + ", and server '"
+                    + Peers.serverOf(from) + "' has seen " + stamp.receiver());
+        }
+        if (ticks <= HEARING_TICKS) {
+            heard.add(from);
+        }
+        if (members.size() == 2 && stamp.sender() < generations.of(from.toString())) {
+            // A copy that has caught up must not be accused when a third member joins.
+            generations.forget(from.toString());
+        }
+        if (generations.heard(from.toString(), stamp.sender())) {
+            tasks.inBackground(store::saveGenerations);
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package dev.natsbroker.broker.disk;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Tells a full disk from a broken one. The JDK has no exception of its own for that (ENOSPC, EDQUOT), only the system's text, which is in the
+ * language of the process. So the system is asked for its text, and if that is another one, whether the disk takes anything.
+ */
+final class DiskFullCheck {
+    /** Of quotas and of systems without {@link #FULL_DEVICE}. */
+    private static final List<String> KNOWN =
+            List.of("no space left", "quota exceeded", "not enough space", "disk full", "there is not enough space");
+
+    /** A device of Linux and BSD that is always full. */
+    private static final Path FULL_DEVICE = Path.of("/dev/full");
+
+    private static final Optional<String> TEXT_OF_SYSTEM = textOfSystem();
+
+    /** So much is tried, more than what file systems keep within their own records of a file. */
+    private static final int TRIAL_BYTES = 64 << 10;
+
+    private DiskFullCheck() {}
+
+    private static Optional<String> textOfSystem() {
+        if (!Files.exists(FULL_DEVICE) || Files.isRegularFile(FULL_DEVICE)) {
+            return Optional.empty();
+        }
+        try (FileChannel full = FileChannel.open(FULL_DEVICE, StandardOpenOption.WRITE)) {
+            full.write(ByteBuffer.allocate(1));
+            return Optional.empty();
+        } catch (IOException e) {
+            return e instanceof FileSystemException ? Optional.empty() : Optional.ofNullable(e.getMessage());
+        }
+    }
+
+    /** Whether {@code failure}, of a change at {@code path}, means that there is no space. */
+    static boolean isCauseOf(IOException failure, Path path) {
+        String text = textOf(failure);
+        return tells(text) || !isOrdinary(failure) && refusesMore(path);
+    }
+
+    /**
+     * The same for a force at {@code path}. Some network file systems say "input/output error" for everything; then the space that is left
+     * tells.
+     */
+    static boolean isCauseOfLoss(IOException failure, Path path) {
+        return tells(textOf(failure)) || !isOrdinary(failure) && (isFull(path) || refusesMore(path));
+    }
+
+    private static boolean isFull(Path path) {
+        try {
+            return Files.getFileStore(path).getUsableSpace() < TRIAL_BYTES;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Whether the system's text says so, in whatever language it speaks. */
+    static boolean tells(String text) {
+        String lower = text.toLowerCase(Locale.ROOT);
+        return TEXT_OF_SYSTEM.filter(text::contains).isPresent()
+                || KNOWN.stream().anyMatch(lower::contains);
+    }
+
+    private static String textOf(IOException failure) {
+        String reason = failure instanceof FileSystemException e ? e.getReason() : failure.getMessage();
+        return String.valueOf(reason);
+    }
+
+    /** What has an exception of its own in the JDK (no permission, no such file, closed) is something else. */
+    private static boolean isOrdinary(IOException failure) {
+        return failure.getClass() != IOException.class && failure.getClass() != FileSystemException.class;
+    }
+
+    /** Whether a new file beside {@code path} can be opened, but not filled: on a broken or read-only disk it is the other way round. */
+    private static boolean refusesMore(Path path) {
+        Path trial = path.resolveSibling(".trial-" + Long.toHexString(System.nanoTime()));
+        try (FileChannel file = FileChannel.open(
+                trial, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
+            return !canWrite(file);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static boolean canWrite(FileChannel file) {
+        try {
+            ByteBuffer bytes = ByteBuffer.allocate(TRIAL_BYTES);
+            while (bytes.hasRemaining()) {
+                file.write(bytes);
+            }
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,28 @@
+package dev.natsbroker.broker.config;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** The options that can be set, in a file or otherwise, and are at most shown in monitoring. */
+final class IgnoredOptions {
+
+    private IgnoredOptions() {}
+
+    /** One line for each of them that is set. */
+    static List<String> warningsOf(BrokerOptions options) {
+        List<String> warnings = new ArrayList<>();
+        if (options.limits().disableMatchCache()) {
+            warnings.add("\"disable_sublist_cache\" has no effect: each connection keeps its recent matches");
+        }
+        if (options.log().traceVerbose()) {
+            warnings.add("\"trace_verbose\" has no effect beyond \"trace\": messages within the server are not traced");
+        }
+        if (options.jetStream().limits().maxHaAssets() > 0) {
+            warnings.add("\"max_ha_assets\" has no effect: streams share a few groups");
+        }
+        if (options.cluster().writeTimeout() == WriteTimeoutPolicy.CLOSE) {
+            warnings.add("\"write_timeout\" of the cluster has no effect: " + LinkKeys.ONE_WRITE_POLICY);
+        }
+        return warnings;
+    }
+}

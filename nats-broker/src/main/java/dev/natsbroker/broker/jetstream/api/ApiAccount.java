@@ -1,0 +1,168 @@
+package dev.natsbroker.broker.jetstream.api;
+
+import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.events.AdvisoryPublisher;
+import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
+import dev.natsbroker.broker.json.GoJsonReader;
+import dev.natsbroker.broker.lane.LaneReceiver;
+import dev.natsbroker.broker.message.MessageSink;
+import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.message.Publisher;
+import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.subject.Matches;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One account that the API serves: its streams, if it may have any, and the ways in and out. Owned by the control lane; the counters
+ * are thread-safe.
+ */
+final class ApiAccount {
+    private static final byte[] NO_SID = {'0'};
+
+    private final ApiContext context;
+    private final Account core;
+    private final @Nullable JetStreamAccount account;
+    private final Publisher publisher;
+    private final OutboundMessage outbound = new OutboundMessage();
+    private final AdvisoryPublisher advisories;
+    private final RequestReports reports;
+    private final List<Subscription> subscriptions = new ArrayList<>();
+    private final LongAdder total = new LongAdder();
+    private final LongAdder errors = new LongAdder();
+
+    /** Serves {@code core}; {@code account} is null if it has no JetStream. */
+    ApiAccount(
+            ApiContext context,
+            Account core,
+            @Nullable JetStreamAccount account,
+            Publisher publisher,
+            RequestReports reports) {
+        this.reports = reports;
+        this.context = context;
+        this.core = core;
+        this.account = account;
+        this.publisher = publisher;
+        this.advisories = new AdvisoryPublisher(
+                publisher,
+                outbound,
+                context.clock(),
+                context.ids(),
+                context.options().domain());
+    }
+
+    @Nullable
+    JetStreamAccount account() {
+        return account;
+    }
+
+    /** Whether it is the account of the server itself. */
+    boolean isSystem() {
+        return core.isSystem();
+    }
+
+    /** Whether requests with this subject go to the JetStream of another account. */
+    boolean imports(String subject) {
+        byte[] bytes = subject.getBytes(StandardCharsets.UTF_8);
+        Matches<Subscription> matches = core.interest().match(bytes, 0, bytes.length);
+        return IntStream.range(0, matches.plainCount())
+                .anyMatch(i -> matches.plain(i).sink().isServiceImport());
+    }
+
+    RequestReports reports() {
+        return reports;
+    }
+
+    /** What becomes of fields that requests should not have. */
+    GoJsonReader.Unknown unknownFields() {
+        return context.options().strict() ? GoJsonReader.Unknown.REFUSE : GoJsonReader.Unknown.IGNORE;
+    }
+
+    AdvisoryPublisher advisories() {
+        return advisories;
+    }
+
+    Publisher publisher() {
+        return publisher;
+    }
+
+    String name() {
+        return core.name();
+    }
+
+    /** Publishes a message; returns how many receivers took it. */
+    int publish(byte[] subject, byte[] headers, byte[] payload) {
+        outbound.to(subject).body(headers, payload);
+        return publisher.publish(outbound);
+    }
+
+    /** Publishes a message that may be replied to; returns how many receivers took it. */
+    int publish(byte[] subject, byte[] reply, byte[] headers, byte[] payload) {
+        outbound.to(subject).reply(reply, 0, reply.length).body(headers, payload);
+        return publisher.publish(outbound);
+    }
+
+    /** Subscribes; {@code receiver} is called on the control lane. */
+    Subscription subscribe(String subject, LaneReceiver receiver) {
+        return subscribe(subject, context.intake().sinkOf(receiver));
+    }
+
+    /** Subscribes with a sink of its own. */
+    Subscription subscribe(String subject, MessageSink sink) {
+        Subscription subscription = new Subscription(sink, subject.getBytes(StandardCharsets.UTF_8), null, NO_SID);
+        core.interest().add(subscription);
+        subscriptions.add(subscription);
+        return subscription;
+    }
+
+    /** Whether somebody subscribes to exactly this subject, on any server. */
+    boolean hasSubscriptionTo(byte[] subject) {
+        Matches<Subscription> matches = core.interest().match(subject, 0, subject.length);
+        return IntStream.range(0, matches.plainCount())
+                .anyMatch(i -> Arrays.equals(matches.plain(i).subject(), subject));
+    }
+
+    /** Has {@code onChange} called on the control lane when subscriptions to a subject come or go, until the result is run. */
+    Runnable watchInterest(byte[] subject, Runnable onChange) {
+        Runnable toLane = () -> context.lane().execute(onChange);
+        core.interest().watch(subject, toLane);
+        return () -> core.interest().unwatch(subject, toLane);
+    }
+
+    void unsubscribe(Subscription subscription) {
+        core.interest().remove(subscription);
+        subscriptions.remove(subscription);
+    }
+
+    /** Ends all that was subscribed here. */
+    void unsubscribeAll() {
+        subscriptions.forEach(core.interest()::remove);
+        subscriptions.clear();
+    }
+
+    /** Counts an answer. */
+    void count(boolean isError) {
+        total.increment();
+        if (isError) {
+            errors.increment();
+        }
+        if (account != null) {
+            account.resources().totals().countRequest(isError);
+        }
+    }
+
+    /** How many requests were answered. */
+    long total() {
+        return total.sum();
+    }
+
+    /** How many of them with an error. */
+    long errors() {
+        return errors.sum();
+    }
+}

@@ -1,0 +1,154 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.info.PeerInfo;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Gathers what monitoring shows of the cluster. Used on the control lane. */
+record ClusterMonitor(ClusterContext cluster, MetaRescue meta, Groups groups, StreamOwners homes, Reconciler reconciler) {
+
+    /** @param conflict see {@link ClusterNode#conflict} */
+    ClusterFigures figures(@Nullable String conflict) {
+        Map<Long, ClusterFigures.Group> shown = new TreeMap<>();
+        groups.joined()
+                .forEach((id, group) -> shown.put(
+                        id,
+                        show(
+                                group.seat(),
+                                group.seat().group().servers(),
+                                group.streams().copies().size())));
+        ClusterFigures.Group ofMeta = show(meta.seat(), cluster.catalog().serverNames(false), 0);
+        Map<StreamKey, String> problems = streamProblems(shown);
+        return new ClusterFigures(
+                new ClusterInfos(cluster).clusterName(),
+                ofMeta,
+                List.copyOf(shown.values()),
+                conflict != null ? conflict : metaProblem(ofMeta),
+                meta.loweredQuorum(),
+                problems,
+                catchingUp(shown, problems),
+                groups.elections(),
+                groups.times().count(),
+                groups.times().totalNanos());
+    }
+
+    private ClusterFigures.Group show(GroupMembership seat, Set<String> servers, int streams) {
+        ReplicaStatus status = seat.status();
+        String leader = Objects.requireNonNullElse(
+                cluster.roster().leaderOf(seat.group().id()), "");
+        List<PeerInfo> replicas = new ClusterInfos(cluster).replicas(servers, leader, status.log());
+        return new ClusterFigures.Group(
+                ClusterInfos.nameOf(seat),
+                leader,
+                leader.equals(cluster.self()),
+                seat.leaderSince(),
+                status,
+                replicas,
+                streams);
+    }
+
+    private @Nullable String metaProblem(ClusterFigures.Group group) {
+        if (group.leader().isEmpty()) {
+            return ClusterFigures.NO_META_LEADER;
+        }
+        boolean isCurrent = group.status().isCurrent(cluster.self())
+                && homes.local().isServing()
+                && cluster.catalog().serverNames(false).contains(cluster.self());
+        return isCurrent ? null : "JetStream is not current with the meta leader";
+    }
+
+    private Map<StreamKey, String> streamProblems(Map<Long, ClusterFigures.Group> shown) {
+        Map<StreamKey, String> problems = new HashMap<>(reconciler.failures());
+        for (StreamRecord stream : cluster.catalog().streams()) {
+            ClusterFigures.Group group = shown.get(stream.site().group());
+            Groups.Joined joined = groups.joined().get(stream.site().group());
+            String problem = joined == null
+                    ? null
+                    : joined.streams().problemOf(stream.site().copy());
+            if (problem == null && group != null) {
+                problem = problemOf(group);
+            }
+            if (problem == null && joined != null && joined.seat().lacksMembers()) {
+                problem = "its group waits for a majority of " + stream.site().servers()
+                        + ": start them, or move or scale down the stream";
+            }
+            if (problem != null) {
+                problems.put(stream.key(), problem);
+            }
+        }
+        return problems;
+    }
+
+    private List<ClusterFigures.CatchUp> catchingUp(
+            Map<Long, ClusterFigures.Group> shown, Map<StreamKey, String> problems) {
+        Map<Long, Long> missing = new HashMap<>();
+        groups.progress().values().forEach(progress -> missing.putAll(progress.incomplete()));
+        List<ClusterFigures.CatchUp> found = new ArrayList<>();
+        problems.forEach((key, problem) -> {
+            StreamRecord stream = cluster.catalog().find(key);
+            ClusterFigures.Group group =
+                    stream == null ? null : shown.get(stream.site().group());
+            if (stream != null
+                    && group != null
+                    && (missing.containsKey(stream.site().copy()) || isBehind(group))) {
+                found.add(new ClusterFigures.CatchUp(
+                        key.account(),
+                        key.name(),
+                        group.name(),
+                        missing.getOrDefault(stream.site().copy(), 0L),
+                        group.status().lag(),
+                        problem));
+            }
+        });
+        found.sort(Comparator.comparing(ClusterFigures.CatchUp::account).thenComparing(ClusterFigures.CatchUp::stream));
+        return found;
+    }
+
+    /** A replica that only lacks a leader has nothing to catch up with. */
+    private boolean isBehind(ClusterFigures.Group group) {
+        return !group.status().isLoaded()
+                || !group.leader().isEmpty() && !group.status().isCurrent(cluster.self());
+    }
+
+    private @Nullable String problemOf(ClusterFigures.Group group) {
+        if (group.status().trouble() != null) {
+            return "the replica " + group.status().trouble();
+        }
+        if (group.leader().isEmpty()) {
+            return "its group has no leader";
+        }
+        if (groups.isFull()) {
+            return "the disk is full";
+        }
+        return group.status().isCurrent(cluster.self()) ? null : "the replica is catching up";
+    }
+
+    /** The streams that this server follows, of those that are wanted. */
+    CompletableFuture<List<FollowedStream>> followed(Predicate<StreamKey> wanted) {
+        Queue<FollowedStream> found = new ConcurrentLinkedQueue<>();
+        List<CompletableFuture<?>> asking = new ArrayList<>();
+        for (StreamRecord stream : cluster.catalog().streams()) {
+            CompletableFuture<FollowedStream> replica =
+                    wanted.test(stream.key()) ? new ReplicaInfos(cluster, groups).of(stream) : null;
+            if (replica != null) {
+                asking.add(replica.thenAccept(found::add));
+            }
+        }
+        return CompletableFuture.allOf(asking.toArray(CompletableFuture[]::new))
+                .handle((done, failure) -> List.copyOf(found));
+    }
+}

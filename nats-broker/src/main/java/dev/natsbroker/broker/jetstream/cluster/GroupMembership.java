@@ -1,0 +1,172 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.meta.GroupRecord;
+import dev.natsbroker.broker.jetstream.peer.Heartbeat;
+import dev.natsbroker.broker.jetstream.peer.ReplicaProgress;
+import dev.natsbroker.broker.jetstream.peer.Retries;
+import dev.natsbroker.broker.jetstream.replica.Replica;
+import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
+import dev.natsbroker.broker.replication.GroupStatus;
+import dev.natsbroker.broker.replication.ReplicatedLog;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** This server's membership in one group: opens the replica until that succeeds, and closes it. Owned by the control lane. */
+final class GroupMembership {
+
+    private static final Duration RETRY = Duration.ofSeconds(5);
+
+    private final ClusterContext cluster;
+    private final StoreIdentity identity;
+    private final boolean isNew;
+    private volatile GroupRecord group;
+    private volatile Replica replica;
+    private CompletableFuture<Void> opening = CompletableFuture.completedFuture(null);
+    private volatile boolean isOpen;
+    private volatile boolean hadEmptyLog;
+    private boolean isClosed;
+
+    GroupMembership(ClusterContext cluster, StoreIdentity identity, GroupRecord group, Replica replica) {
+        this.cluster = cluster;
+        this.identity = identity;
+        this.isNew = !identity.hasTakenPart(group);
+        this.group = group;
+        this.replica = replica;
+    }
+
+    GroupRecord group() {
+        return group;
+    }
+
+    /** Thread-safe. */
+    ReplicaStatus status() {
+        return replica.status();
+    }
+
+    /** Since when this server leads the group; null if it does not. Thread-safe. */
+    @Nullable
+    Instant leaderSince() {
+        return replica.leaderSince();
+    }
+
+    boolean isOpen() {
+        return isOpen;
+    }
+
+    /** Whether the group continues another one, and has not admitted a majority of its servers yet. Thread-safe. */
+    boolean lacksMembers() {
+        return group.continuation() != null
+                && status().log().voters().size() <= group.servers().size() / 2;
+    }
+
+    /** Opens the replica when the one that it continues is closed. */
+    void openAfter(CompletableFuture<?> earlierClosed) {
+        opening =
+                cluster.onControl(earlierClosed.exceptionally(failure -> null)).thenCompose(closed -> tryToOpen());
+    }
+
+    /** Closes the replica, and opens another one in its place: the meta group has a new epoch. */
+    void replace(GroupRecord nextGroup, Supplier<Replica> next) {
+        isOpen = false;
+        openAfter(
+                cluster.onControl(opening.thenCompose(done -> replica.close())).whenComplete((closed, failure) -> {
+                    isOpen = false;
+                    group = nextGroup;
+                    replica = next.get();
+                }));
+    }
+
+    void open() {
+        opening = tryToOpen();
+    }
+
+    private CompletableFuture<Void> tryToOpen() {
+        return cluster.replicas().write(cluster.control(), this::openFiles).exceptionally(failure -> {
+            cluster.log()
+                    .error("JetStream: cannot open this server's replica of group " + status().group()
+                            + ", which is tried again; check the disk and its free space: "
+                            + Retries.causeOf(failure));
+            cluster.pace().after(RETRY, cluster.control(), () -> {
+                if (!isClosed) {
+                    opening = opening.thenCompose(done -> tryToOpen());
+                }
+            });
+            return null;
+        });
+    }
+
+    private void openFiles() throws IOException {
+        if (!isOpen) {
+            new PredecessorReplica(cluster, identity, group).takeOver();
+            replica.open(group.founders(), identity.isFounding(group), group.firstLeader());
+            isOpen = true;
+        }
+        identity.tookPart(group);
+    }
+
+    /** See {@link ReplicatedLog#members}. */
+    void members(Set<String> servers, Set<String> removed) {
+        if (isOpen && !isClosed) {
+            replica.log().members(servers, removed);
+        }
+    }
+
+    /** What a server has said last of its replica. Thread-safe. */
+    ReplicaProgress progressOn(String server) {
+        return cluster.roster().progressOf(server, replica.group());
+    }
+
+    /** Whether none of the streams lacks anything there. */
+    boolean isCompleteOn(String server) {
+        return progressOn(server).incomplete().isEmpty();
+    }
+
+    /** The other members that can take over now, the best one first. */
+    List<String> successors() {
+        Map<String, Heartbeat> online = cluster.roster().online();
+        Set<String> members = cluster.catalog().serverNames(false);
+        return status().log().followers().stream()
+                .filter(follower ->
+                        ClusterInfos.isCurrent(follower) && cluster.roster().isStaying(follower.server()))
+                .map(GroupStatus.Follower::server)
+                .filter(server -> members.contains(server) && online.containsKey(server) && isCompleteOn(server))
+                .sorted(Comparator.comparing((String server) -> Objects.requireNonNull(online.get(server))
+                                .leads()
+                                .size())
+                        .thenComparing(server -> server))
+                .toList();
+    }
+
+    /** Tells the followers of the present commit without the usual delay. */
+    void tellCommitted() {
+        group.servers().stream()
+                .filter(server -> !server.equals(cluster.self()))
+                .forEach(replica.log()::tellCommitted);
+    }
+
+    CompletableFuture<Void> handOver(String server) {
+        return cluster.onControl(replica.log().handOver(server));
+    }
+
+    CompletableFuture<Void> close() {
+        isClosed = true;
+        return cluster.onControl(opening.thenCompose(done -> {
+            hadEmptyLog = isNew && status().log().stored().isUnused();
+            return replica.close();
+        }));
+    }
+
+    /** Whether the log is known to have had no block when it was closed. One from an earlier run may just be unreadable. Thread-safe. */
+    boolean hadEmptyLog() {
+        return hadEmptyLog;
+    }
+}

@@ -1,0 +1,169 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.meta.MetaGroup;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.Placement;
+import dev.natsbroker.broker.jetstream.peer.Heartbeat;
+import dev.natsbroker.broker.jetstream.peer.Retries;
+import dev.natsbroker.broker.jetstream.peer.ServerProfile;
+import dev.natsbroker.broker.replication.GroupStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Hands what this server leads to others. Owned by the control lane. */
+public final class LeadershipTransfer {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    private final ClusterContext cluster;
+    private final StreamOwners homes;
+    private final MetaGroup meta;
+    private final GroupMembership metaSeat;
+    private final Runnable onChange;
+    private Set<ReplicatedStreamOwner> incomplete = Set.of();
+    private CompletableFuture<?> resigning = CompletableFuture.completedFuture(null);
+
+    /** @param onChange is notified when a group has stopped serving its streams, or has to serve them again */
+    LeadershipTransfer(ClusterContext cluster, StreamOwners homes, MetaGroup meta, GroupMembership metaSeat, Runnable onChange) {
+        this.cluster = cluster;
+        this.homes = homes;
+        this.meta = meta;
+        this.metaSeat = metaSeat;
+        this.onChange = onChange;
+    }
+
+    /** Has another server lead a group with all its streams. Completes when that server serves them. */
+    CompletableFuture<Boolean> stepDown(ReplicatedStreamOwner home, String server) {
+        return handOver(home, server).thenCompose(done -> awaitSuccessor(home.seat()));
+    }
+
+    /** The same for the meta group. */
+    public CompletableFuture<Boolean> stepDownMeta(@Nullable Placement wanted) {
+        return refused(metaSeat.handOver(successors(metaSeat, wanted).get(0)))
+                .thenCompose(done -> awaitSuccessor(metaSeat));
+    }
+
+    /** Hands over everything for which there is a successor. Never fails. */
+    CompletableFuture<?> resignAll() {
+        if (resigning.isDone()) {
+            List<CompletableFuture<Void>> all = new ArrayList<>();
+            for (ReplicatedStreamOwner home : List.copyOf(homes.led().values())) {
+                List<String> successors = home.seat().successors();
+                if (!successors.isEmpty()) {
+                    all.add(handOver(home, successors.get(all.size() % successors.size())));
+                }
+            }
+            if (meta.isLeader()) {
+                metaSuccessors().stream().findFirst().map(metaSeat::handOver).ifPresent(all::add);
+            }
+            resigning = CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
+                    .exceptionally(failure -> null);
+        }
+        return resigning;
+    }
+
+    /** A leaf node may win an election, since it may have the only complete log, but hands over: its connection is the first to fail. */
+    void leaveMetaToHub() {
+        if (meta.isLeader() && resigning.isDone() && isExtension(cluster.self())) {
+            metaSuccessors().stream()
+                    .findFirst()
+                    .ifPresent(server -> resigning = metaSeat.handOver(server).exceptionally(failure -> null));
+        }
+    }
+
+    /** Streams wait while their leader repairs them. That usually takes a moment; if it has taken from one review to the next, a complete replica leads. */
+    void leaveToCompleteReplicas() {
+        Set<ReplicatedStreamOwner> before = incomplete;
+        incomplete = homes.led().values().stream()
+                .filter(home -> !home.seat().isCompleteOn(cluster.self()))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+        for (ReplicatedStreamOwner home : incomplete) {
+            if (before.contains(home)) {
+                home.seat().successors().stream().findFirst().ifPresent(server -> handOver(home, server));
+            }
+        }
+    }
+
+    private List<String> metaSuccessors() {
+        return metaSeat.successors().stream()
+                .filter(server -> !isExtension(server))
+                .toList();
+    }
+
+    private boolean isExtension(String server) {
+        Heartbeat heard = cluster.roster().online().get(server);
+        return heard != null && heard.isExtension();
+    }
+
+    private CompletableFuture<Void> handOver(ReplicatedStreamOwner home, String server) {
+        CompletableFuture<Void> handOver = home.handOver(server, onChange);
+        homes.noteHandOver(home.seat().group().id(), handOver);
+        return refused(handOver);
+    }
+
+    private static CompletableFuture<Void> refused(CompletableFuture<Void> handOver) {
+        return handOver.exceptionally(failure -> {
+            throw JetStreamError.RAFT_GENERAL.toException("the other server did not take over: "
+                    + Retries.causeOf(failure).getMessage());
+        });
+    }
+
+    private CompletableFuture<Boolean> awaitSuccessor(GroupMembership seat) {
+        return cluster.attempts().await(PATIENCE, () -> {
+            String leader = cluster.roster().leaderOf(seat.group().id());
+            return leader != null && !leader.equals(cluster.self());
+        });
+    }
+
+    /** The servers that can take over a group and are as {@code wanted}, the best one first; fails if there is none. */
+    List<String> successors(GroupMembership seat, @Nullable Placement wanted) {
+        return choose(seat, seat == metaSeat ? metaSuccessors() : seat.successors(), wanted);
+    }
+
+    /** The same for the stream with one store, in no order: what its neighbours lack there does not matter. */
+    List<String> successorsOfStream(GroupMembership seat, long store, @Nullable Placement wanted) {
+        Set<String> members = cluster.catalog().serverNames(false);
+        List<String> able = seat.status().log().followers().stream()
+                .filter(ClusterInfos::isCurrent)
+                .map(GroupStatus.Follower::server)
+                .filter(server -> members.contains(server)
+                        && cluster.roster().isOnline(server)
+                        && cluster.roster().isStaying(server))
+                .filter(server -> !seat.progressOn(server).incomplete().containsKey(store))
+                .toList();
+        return choose(seat, able, wanted);
+    }
+
+    private List<String> choose(GroupMembership seat, List<String> able, @Nullable Placement wanted) {
+        String preferred = wanted == null ? "" : wanted.preferred();
+        if (preferred.equals(cluster.self())) {
+            throw JetStreamError.CLUSTER_NO_PEERS.toException(
+                    "preferred server \"" + preferred + "\" is already leader");
+        }
+        if (!preferred.isEmpty() && !seat.status().log().voters().contains(preferred)) {
+            throw JetStreamError.CLUSTER_NO_PEERS.toException("preferred server \"" + preferred + "\" not known");
+        }
+        List<String> successors = able.stream()
+                .filter(server -> wanted == null || suits(server, wanted))
+                .toList();
+        if (successors.isEmpty()) {
+            throw JetStreamError.CLUSTER_NO_PEERS.toException("no replacement peer connected");
+        }
+        return successors;
+    }
+
+    private boolean suits(String server, Placement wanted) {
+        ServerProfile profile =
+                Objects.requireNonNull(cluster.catalog().servers().get(server)).profile();
+        return (wanted.preferred().isEmpty() || wanted.preferred().equals(server))
+                && (wanted.cluster().isEmpty() || wanted.cluster().equals(profile.cluster()))
+                && wanted.tags().stream().allMatch(profile::hasTag);
+    }
+}

@@ -1,0 +1,139 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
+import dev.natsbroker.broker.jetstream.engine.StreamReplica;
+import dev.natsbroker.broker.jetstream.group.GroupLeader;
+import dev.natsbroker.broker.jetstream.info.ClusterInfo;
+import dev.natsbroker.broker.jetstream.meta.Assignment;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The streams of a group during one term of this server. Owned by the control lane. */
+final class ReplicatedStreamOwner extends StreamOwner {
+
+    private final ClusterContext cluster;
+    private final GroupMembership seat;
+    private final GroupLeader lead;
+    private final Instant since;
+    private CompletableFuture<Void> handingOver = CompletableFuture.completedFuture(null);
+    private boolean isResting;
+    private boolean isOnHold;
+
+    /** Shared by all who ask before it begins. */
+    private @Nullable CompletableFuture<Boolean> nextConfirmation;
+
+    ReplicatedStreamOwner(ClusterContext cluster, GroupMembership seat, GroupLeader lead) {
+        super(lead.takeCopies());
+        this.cluster = cluster;
+        this.seat = seat;
+        this.lead = lead;
+        this.isOnHold = seat.lacksMembers();
+        this.since = cluster.hosting().setup().clock().now();
+    }
+
+    GroupMembership seat() {
+        return seat;
+    }
+
+    long term() {
+        return lead.term();
+    }
+
+    boolean isResting() {
+        return isResting;
+    }
+
+    /**
+     * Lets the streams take what is on its way to them, stops them, and makes another server the leader once all that they have done is committed.
+     * Joins a hand-over that has begun.
+     *
+     * @param onChange is notified when the streams are not served any more, and if they have to be served again
+     */
+    CompletableFuture<Void> handOver(String server, Runnable onChange) {
+        if (!isHandingOver()) {
+            handingOver = cluster.onControl(lead.withdraw())
+                    .thenCompose(withdrawn -> new RequestDrain(cluster).await())
+                    .thenCompose(drained -> {
+                        isResting = true;
+                        onChange.run();
+                        return cluster.onControl(lead.rest());
+                    })
+                    .thenCompose(rested -> seat.handOver(server))
+                    .whenComplete((done, failure) -> {
+                        isResting = failure == null; // the news that the term has ended may come later
+                        onChange.run();
+                    });
+        }
+        return handingOver;
+    }
+
+    /** What a sole member acknowledged would be on one disk only. */
+    @Override
+    boolean isOnHold() {
+        return isOnHold;
+    }
+
+    /** Returns whether the hold has just ended. */
+    boolean reviewHold() {
+        boolean wasOnHold = isOnHold;
+        isOnHold = wasOnHold && seat.lacksMembers();
+        return wasOnHold && !isOnHold;
+    }
+
+    boolean isHandingOver() {
+        return isResting || !handingOver.isDone();
+    }
+
+    /** See {@link GroupLeader#importStore}. */
+    CompletableFuture<StreamReplica> importStore(long revision, long number) {
+        return cluster.onControl(lead.importStore(revision, number));
+    }
+
+    /** See {@link GroupLeader#freeze}. */
+    CompletableFuture<Long> freeze(long revision, long number) {
+        return cluster.onControl(lead.freeze(revision, number))
+                .whenComplete((position, failure) -> seat.tellCommitted());
+    }
+
+    @Override
+    boolean holds(Assignment site) {
+        return site.group() == seat.group().id();
+    }
+
+    @Override
+    boolean accepts(long revision) {
+        return revision >= lead.fence() && !isResting;
+    }
+
+    @Override
+    CompletableFuture<StreamReplica> create(long revision, long number, StreamDefinition definition) {
+        return lead.create(revision, number, definition);
+    }
+
+    @Override
+    CompletableFuture<Boolean> drop(long revision, long number, StreamReplica copy, boolean isDeleted) {
+        return lead.drop(revision, number, isDeleted);
+    }
+
+    @Override
+    <T> CompletableFuture<T> act(long revision, Supplier<CompletableFuture<T>> work) {
+        return lead.act(revision, work);
+    }
+
+    @Override
+    CompletableFuture<Boolean> confirm() {
+        if (nextConfirmation == null) {
+            nextConfirmation = CompletableFuture.runAsync(() -> nextConfirmation = null, cluster.control())
+                    .thenCompose(begun -> lead.confirm());
+        }
+        return nextConfirmation;
+    }
+
+    @Override
+    ClusterInfo describe(StreamKey key) {
+        return new ClusterInfos(cluster).ofGroup(key, seat, since);
+    }
+}

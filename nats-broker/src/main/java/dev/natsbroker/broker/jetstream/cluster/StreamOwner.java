@@ -1,0 +1,103 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
+import dev.natsbroker.broker.jetstream.engine.StreamReplica;
+import dev.natsbroker.broker.jetstream.info.ClusterInfo;
+import dev.natsbroker.broker.jetstream.meta.Assignment;
+import dev.natsbroker.broker.jetstream.meta.Catalog;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where this server keeps streams and may change them: its local journals, or a group that it leads. Owned by the control lane; futures complete
+ * on any lane.
+ */
+abstract sealed class StreamOwner permits LocalStreamOwner, ReplicatedStreamOwner {
+
+    private final Map<StreamKey, List<StreamReplica>> copies = new LinkedHashMap<>();
+    /** The streams that were not looked at yet; null before the first look. */
+    private @Nullable Set<StreamKey> unseen;
+
+    StreamOwner(List<StreamReplica> present) {
+        present.forEach(this::add);
+    }
+
+    static StreamKey keyOf(StreamReplica copy) {
+        return new StreamKey(copy.account(), copy.name());
+    }
+
+    final void add(StreamReplica copy) {
+        copies.computeIfAbsent(keyOf(copy), key -> new ArrayList<>(1)).add(copy);
+    }
+
+    final void remove(StreamReplica copy) {
+        copies.computeIfPresent(keyOf(copy), (key, some) -> some.remove(copy) && some.isEmpty() ? null : some);
+    }
+
+    final List<StreamReplica> copiesOf(StreamKey key) {
+        return copies.getOrDefault(key, List.of());
+    }
+
+    final boolean isSurveyed() {
+        return unseen != null;
+    }
+
+    /** The streams that are here or should be. */
+    final Set<StreamKey> survey(Catalog catalog) {
+        Set<StreamKey> keys = new LinkedHashSet<>(copies.keySet());
+        catalog.streams().stream()
+                .filter(stream -> stream.sites().stream().anyMatch(this::holds))
+                .map(StreamRecord::key)
+                .forEach(keys::add);
+        if (unseen == null) {
+            unseen = new HashSet<>(keys);
+        }
+        return keys;
+    }
+
+    /** Notes that a stream was looked at; returns whether it was the last one. */
+    final boolean seen(StreamKey key) {
+        return unseen != null && unseen.remove(key) && unseen.isEmpty();
+    }
+
+    /** Whether all streams that the first survey has found were looked at. */
+    final boolean isServing() {
+        return unseen != null && unseen.isEmpty();
+    }
+
+    /** Whether streams must neither run nor arrive here yet. They may leave. */
+    boolean isOnHold() {
+        return false;
+    }
+
+    /** Whether this is the place that a site names. */
+    abstract boolean holds(Assignment site);
+
+    /** Whether this revision of the catalog may be acted on. An older one could bring back a stream that has moved or was deleted. */
+    abstract boolean accepts(long revision);
+
+    /** Makes an empty copy. */
+    abstract CompletableFuture<StreamReplica> create(long revision, long number, StreamDefinition definition);
+
+    /** Deletes a copy; see {@link StreamReplica#close}. */
+    abstract CompletableFuture<Boolean> drop(long revision, long number, StreamReplica copy, boolean isDeleted);
+
+    /** Begins {@code work} as something that this revision asks for. */
+    abstract <T> CompletableFuture<T> act(long revision, Supplier<CompletableFuture<T>> work);
+
+    /** Completes once it is sure that no other server has taken over. */
+    abstract CompletableFuture<Boolean> confirm();
+
+    /** Who holds the streams; any thread may ask. */
+    abstract ClusterInfo describe(StreamKey key);
+}

@@ -1,0 +1,268 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.jetstream.engine.StreamEntry;
+import dev.natsbroker.broker.jetstream.engine.StreamInfos;
+import dev.natsbroker.broker.jetstream.info.StreamInfo;
+import dev.natsbroker.broker.jetstream.meta.Catalog;
+import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.jetstream.peer.Retries;
+import dev.natsbroker.broker.jetstream.rules.ApiLevel;
+import dev.natsbroker.broker.json.GoJson;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Finds out about streams on the servers that lead them, and answers the same for this server. Owned by the control lane. */
+public final class StreamQueries {
+
+    /**
+     * Asks for infos.
+     *
+     * @param revision what the catalog of the other server has to know
+     * @param version the version of the server that configurations show in their metadata; empty for none
+     */
+    private record InfoRequest(List<StreamKey> streams, long revision, String version) {}
+
+    /** The infos as JSON, by the names of the streams. */
+    private record Infos(Map<String, String> byName) {}
+
+    private record Proposal(StreamKey stream, StreamConfig config) {}
+
+    private record ConsumerName(StreamKey stream, String name) {}
+
+    private record Origin(StreamKey stream, String cluster) {}
+
+    private static final Call<InfoRequest, Infos> INFOS = new Call<>("infos", InfoRequest.class, Infos.class);
+    private static final Call<Proposal, Boolean> CHECK = new Call<>("check", Proposal.class, Boolean.class);
+    private static final Call<ConsumerName, Boolean> CONSUMER =
+            new Call<>("consumer", ConsumerName.class, Boolean.class);
+    private static final Call<Origin, Boolean> ORIGIN = new Call<>("origin", Origin.class, Boolean.class);
+
+    private static final Call<StreamKey, Boolean> BROKEN = new Call<>("broken", StreamKey.class, Boolean.class);
+    private static final Duration PATIENCE = Duration.ofSeconds(4);
+    private static final Duration SHORT_PATIENCE = Duration.ofSeconds(1);
+    private static final Duration ORIGIN_PATIENCE = Duration.ofSeconds(1);
+
+    private final ClusterContext cluster;
+    private final Catalog catalog;
+    private final StreamOwners homes;
+    private final Reconciler reconciler;
+    private final Groups groups;
+    private final Map<StreamKey, String> origins = new HashMap<>();
+
+    StreamQueries(ClusterContext cluster, StreamOwners homes, Reconciler reconciler, Groups groups) {
+        this.cluster = cluster;
+        this.catalog = cluster.catalog();
+        this.homes = homes;
+        this.reconciler = reconciler;
+        this.groups = groups;
+    }
+
+    void start() {
+        cluster.answer(INFOS, this::infosHere);
+        cluster.answer(BROKEN, key -> CompletableFuture.completedFuture(reconciler.isBroken(key)));
+        cluster.answer(CHECK, this::checkHere);
+        cluster.answer(CONSUMER, this::requireConsumerHere);
+        cluster.answer(ORIGIN, origin -> {
+            origins.put(origin.stream, origin.cluster);
+            cluster.pace().after(SHORT_PATIENCE, cluster.control(), () -> origins.remove(origin.stream));
+            return CompletableFuture.completedFuture(true);
+        });
+    }
+
+    /** Whether the stream runs on this server. */
+    public boolean runsHere(StreamKey key) {
+        return homes.running(key) != null;
+    }
+
+    /** Whether this server has stopped the stream to hand it over, so that others may still take it for the leader. */
+    public boolean restsHere(StreamRecord stream) {
+        ReplicatedStreamOwner home = homes.led().get(stream.site().group());
+        return home == null ? homes.hasHandedOver(stream.site().group()) : home.isResting() || stream.movesInPlace();
+    }
+
+    /** Completes once it is sure that this server still leads the stream, so that it knows every acknowledged message. */
+    public CompletableFuture<Boolean> confirmLead(StreamKey key) {
+        return cluster.onControl(homes.require(key).home().confirm());
+    }
+
+    /** The info of a stream as JSON, once it runs as the catalog says. A move gets a moment to end. */
+    public CompletableFuture<String> info(StreamKey key, String version) {
+        return cluster.attempts()
+                .await(SHORT_PATIENCE, () -> MoveDecisions.Stage.of(catalog.find(key)) == null)
+                .thenCompose(hasArrived -> cluster.attempts()
+                        .repeat(
+                                PATIENCE,
+                                () -> ask(leaderOf(catalog.require(key)), List.of(key), version)
+                                        .thenCompose(infos -> Optional.ofNullable(infos.get(key.name()))
+                                                .map(CompletableFuture::completedFuture)
+                                                .orElseGet(Retries::unavailable))));
+    }
+
+    /** The infos of streams of one account as JSON, by their names; those that nobody serves are missing. */
+    public CompletableFuture<Map<String, String>> infos(List<StreamRecord> streams) {
+        Map<String, List<StreamKey>> byLeader = new TreeMap<>();
+        for (StreamRecord stream : streams) {
+            String leader = leaderOf(stream);
+            if (leader != null) {
+                byLeader.computeIfAbsent(leader, server -> new ArrayList<>()).add(stream.key());
+            }
+        }
+        Map<String, String> all = new HashMap<>();
+        List<CompletableFuture<?>> asking = new ArrayList<>();
+        byLeader.forEach((leader, keys) -> asking.add(ask(leader, keys, "").thenAccept(all::putAll)));
+        return CompletableFuture.allOf(asking.toArray(CompletableFuture[]::new)).handle((done, failure) -> all);
+    }
+
+    /** The same for a list, which waits a moment for streams that change their leader: clients take a missing one for deleted. */
+    public CompletableFuture<Map<String, String>> listed(List<StreamRecord> streams) {
+        Map<String, String> all = new HashMap<>();
+        Predicate<StreamRecord> isAwaited =
+                stream -> !all.containsKey(stream.config().name())
+                        && catalog.find(stream.key()) != null
+                        && !stream.site().isOfflineIn(cluster.roster());
+        return cluster.attempts()
+                .repeat(
+                        SHORT_PATIENCE,
+                        () -> infos(streams.stream().filter(isAwaited).toList()).thenCompose(found -> {
+                            all.putAll(found);
+                            return streams.stream().anyMatch(isAwaited)
+                                    ? Retries.unavailable()
+                                    : CompletableFuture.completedFuture(all);
+                        }))
+                .exceptionally(failure -> all);
+    }
+
+    /** Those of these streams that their server cannot set up, by name, with the reason. */
+    public CompletableFuture<Map<String, String>> offline(List<StreamRecord> streams) {
+        Map<String, String> reasons = new TreeMap<>();
+        List<CompletableFuture<?>> asking = new ArrayList<>();
+        for (StreamRecord stream : streams) {
+            String leader = leaderOf(stream);
+            asking.add(cluster.ask(leader, BROKEN, stream.key()).thenAccept(isBroken -> {
+                if (isBroken) {
+                    reasons.put(stream.config().name(), "server " + leader + " cannot set it up, see its log");
+                }
+            }));
+        }
+        return CompletableFuture.allOf(asking.toArray(CompletableFuture[]::new)).handle((done, failure) -> reasons);
+    }
+
+    private @Nullable String leaderOf(StreamRecord stream) {
+        return stream.site().leaderIn(cluster.roster());
+    }
+
+    private CompletableFuture<Map<String, String>> ask(
+            @Nullable String server, List<StreamKey> streams, String version) {
+        return cluster.ask(server, INFOS, new InfoRequest(streams, catalog.revision(), version))
+                .thenApply(Infos::byName);
+    }
+
+    private CompletableFuture<Infos> infosHere(InfoRequest request) {
+        Predicate<StreamKey> isSettled = key -> catalog.revision() >= request.revision && reconciler.isSettled(key);
+        return cluster.attempts()
+                .await(SHORT_PATIENCE, () -> request.streams.stream().allMatch(isSettled))
+                .thenCompose(areAll -> {
+                    Map<String, String> byName = new HashMap<>();
+                    List<CompletableFuture<?>> asking = new ArrayList<>();
+                    for (StreamKey key : request.streams) {
+                        StreamEntry entry = homes.running(key);
+                        if (entry != null && isSettled.test(key)) {
+                            asking.add(entry.ask(consumers -> consumers.whenShown(StreamInfos.of(consumers, false, "")))
+                                    .thenCompose(shown -> shown)
+                                    .thenAcceptAsync(
+                                            info -> byName.put(key.name(), json(info, request.version)),
+                                            cluster.control()));
+                        }
+                    }
+                    return CompletableFuture.allOf(asking.toArray(CompletableFuture[]::new))
+                            .handle((done, failure) -> new Infos(byName));
+                });
+    }
+
+    private static String json(StreamInfo info, String version) {
+        return GoJson.compactText(
+                version.isEmpty() ? info : StreamInfos.withConfig(info, ApiLevel.shown(info.config(), version)));
+    }
+
+    /** What this server's replica holds of a stream that has no leader; null if there is none here. */
+    public @Nullable CompletableFuture<FollowedStream> infoOfReplica(StreamRecord stream) {
+        return new ReplicaInfos(cluster, groups).of(stream);
+    }
+
+    /** Fails if the consumers of a stream do not allow a new configuration, or if nobody can tell. */
+    public CompletableFuture<Boolean> check(StreamRecord stream, StreamConfig config) {
+        if (!stream.site().isReplicated() && leaderOf(stream) == null) {
+            throw JetStreamError.STREAM_OFFLINE.toException();
+        }
+        return config.consumerLimits().equals(stream.config().consumerLimits())
+                ? CompletableFuture.completedFuture(true)
+                : cluster.ask(leaderOf(stream), CHECK, new Proposal(stream.key(), config));
+    }
+
+    private CompletableFuture<Boolean> checkHere(Proposal proposal) {
+        StreamEntry entry = homes.running(proposal.stream);
+        return entry == null
+                ? Retries.unavailable()
+                : entry.ask(consumers -> {
+                    consumers.requireFit(proposal.config);
+                    return true;
+                });
+    }
+
+    /** Fails if a stream has no such consumer, or if nobody can tell: consumers are not in the catalog. */
+    public CompletableFuture<Boolean> requireConsumer(StreamKey key, String name) {
+        return cluster.attempts()
+                .await(SHORT_PATIENCE, () -> catalog.find(key) == null || leaderOf(catalog.require(key)) != null)
+                .thenCompose(hasLeader ->
+                        cluster.ask(leaderOf(catalog.require(key)), CONSUMER, new ConsumerName(key, name)));
+    }
+
+    private CompletableFuture<Boolean> requireConsumerHere(ConsumerName consumer) {
+        StreamEntry entry = homes.running(consumer.stream);
+        return entry == null
+                ? Retries.unavailable()
+                : entry.ask(consumers -> {
+                    consumers.require(consumer.name);
+                    return true;
+                });
+    }
+
+    /** A client of this server asks for a stream: in a super-cluster the meta leader has to learn where that is. */
+    public void tellOrigin(StreamKey key) {
+        if (isSuperCluster()) {
+            cluster.askMetaLeader(ORIGIN, new Origin(key, new ClusterInfos(cluster).clusterName()));
+        }
+    }
+
+    /** The cluster in which a client has asked for a stream; this server's if none tells. */
+    public CompletableFuture<String> originOf(StreamKey key) {
+        String own = new ClusterInfos(cluster).clusterName();
+        return isSuperCluster()
+                ? cluster.attempts()
+                        .await(ORIGIN_PATIENCE, () -> origins.containsKey(key))
+                        .thenApply(isTold -> Objects.requireNonNullElse(origins.remove(key), own))
+                : CompletableFuture.completedFuture(own);
+    }
+
+    private boolean isSuperCluster() {
+        return catalog.servers().values().stream()
+                        .map(server -> server.profile().cluster())
+                        .distinct()
+                        .count()
+                > 1;
+    }
+}

@@ -1,0 +1,69 @@
+package dev.natsbroker.broker.jetstream.consumer;
+
+import dev.natsbroker.broker.message.Digits;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/** A text that grows, in the bytes in which it is sent. Reused; owned by one thread. */
+final class AsciiBuffer {
+    private byte[] bytes;
+    private int length;
+
+    AsciiBuffer(int capacity) {
+        bytes = new byte[capacity];
+    }
+
+    static byte[] of(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    byte[] bytes() {
+        return bytes;
+    }
+
+    int length() {
+        return length;
+    }
+
+    AsciiBuffer clear() {
+        length = 0;
+        return this;
+    }
+
+    AsciiBuffer put(byte[] source) {
+        return put(source, 0, source.length);
+    }
+
+    AsciiBuffer put(byte[] source, int offset, int count) {
+        ensure(count);
+        System.arraycopy(source, offset, bytes, length, count);
+        length += count;
+        return this;
+    }
+
+    AsciiBuffer put(char character) {
+        ensure(1);
+        bytes[length++] = (byte) character;
+        return this;
+    }
+
+    AsciiBuffer put(String text) {
+        return put(of(text));
+    }
+
+    /** A number, perhaps a negative one. */
+    AsciiBuffer put(long number) {
+        if (number < 0) {
+            return put(Long.toString(number));
+        }
+        ensure(Digits.LENGTH_MAX);
+        length = Digits.write(number, bytes, length);
+        return this;
+    }
+
+    private void ensure(int room) {
+        if (bytes.length - length < room) {
+            bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, length + room));
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package dev.natsbroker.broker.jetstream.engine;
+
+import dev.natsbroker.broker.jetstream.stream.Stream;
+import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.ClockWatch;
+import dev.natsbroker.broker.runtime.ServerLog;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** What a lane does for all of its streams: at intervals while the server runs, and when it stops. Thread-safe; the work runs on the lane. */
+final class LaneMaintenance {
+    private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final LaneStores stores;
+    private final BrokerClock clock;
+    private final ServerLog log;
+    private final Consumer<LaneResources> onFull;
+    private final Set<LaneResources> full = ConcurrentHashMap.newKeySet();
+
+    /** @param onFull is called on a lane that finds the disk full, unless another one has already */
+    LaneMaintenance(LaneStores stores, BrokerClock clock, ServerLog log, Consumer<LaneResources> onFull) {
+        this.onFull = onFull;
+        this.stores = stores;
+        this.clock = clock;
+        this.log = log;
+    }
+
+    void start(LaneResources lane) {
+        lane.lane().execute(() -> tick(lane));
+        lane.lane().execute(() -> watch(lane, new ClockWatch(clock)));
+    }
+
+    /** Has stores release memory that nobody uses, again and again. */
+    private void tick(LaneResources lane) {
+        lane.lane().timers().after(TICK_NANOS, () -> tick(lane));
+        stores.placed().forEach((stream, storage) -> {
+            if (storage.lane() == lane) {
+                storage.tick(stream.host().account(), log);
+            }
+        });
+        stores.stoppedOn(lane).forEach(copy -> copy.storage().tick(copy.account(), log));
+    }
+
+    /** Notifies the streams when the wall clock was set, and the operator when the disk is full. */
+    private void watch(LaneResources lane, ClockWatch wallClock) {
+        lane.lane().timers().after(WATCH_NANOS, () -> watch(lane, wallClock));
+        noteSpace(lane);
+        if (wallClock.movedNanos() != 0) {
+            stores.placedOn(lane).forEach(stream -> lane.lane().runSafely(stream::clockSet));
+        }
+    }
+
+    private void noteSpace(LaneResources lane) {
+        if (!lane.local().figures().full()) {
+            full.remove(lane);
+        } else if (full.add(lane) && full.size() == 1) {
+            onFull.accept(lane);
+        }
+    }
+
+    /** Stops the streams of {@code lane}; completes when everything is written and their stores are closed. */
+    CompletableFuture<Void> close(LaneResources lane) {
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        lane.lane().execute(() -> close(lane, closed));
+        return closed;
+    }
+
+    private void close(LaneResources lane, CompletableFuture<Void> closed) {
+        List<Stream> streams = stores.placedOn(lane);
+        streams.sort(Comparator.comparing(
+                stream -> stream.host().account() + ' ' + stream.config().name()));
+        streams.forEach(stream -> lane.lane().runSafely(() -> stream.stop(false)));
+        lane.lane().endBatch();
+        lane.local().close(() -> {
+            streams.forEach(stream -> lane.lane().runSafely(stream.store()::close));
+            stores.stoppedOn(lane).forEach(copy -> lane.lane().runSafely(copy.store()::close));
+            closed.complete(null);
+        });
+    }
+}

@@ -1,0 +1,260 @@
+package dev.natsbroker.broker.jetstream.engine;
+
+import dev.natsbroker.broker.jetstream.info.ClusterInfo;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.StorageType;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.store.ConsumerState;
+import dev.natsbroker.broker.jetstream.store.ConsumerStore;
+import dev.natsbroker.broker.jetstream.store.RemovalListener;
+import dev.natsbroker.broker.jetstream.store.StreamStore;
+import dev.natsbroker.broker.jetstream.stream.ReplicaReader;
+import dev.natsbroker.broker.jetstream.stream.Stream;
+import dev.natsbroker.broker.jetstream.stream.read.HeldGet;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This server's copy of a stream that can be stopped and started again: the store, and while it runs here, the stream over it. That is any stream
+ * of a cluster, and one whose account has lost JetStream. Owned by its lane, except where noted.
+ */
+public final class StreamReplica {
+
+    private final LaneStores stores;
+    private final StreamStorage storage;
+    private final String account;
+    private final String name;
+    private final Instant created;
+    private final boolean isMemory;
+    private volatile String assignment;
+    private volatile @Nullable StreamEntry entry;
+    private @Nullable StreamConsumers running;
+    /** The consumers that the store does not keep, while the stream does not run. */
+    private List<StoppedConsumer> unstored = List.of();
+
+    private boolean isClosed;
+
+    StreamReplica(LaneStores stores, StreamStorage storage, StreamDefinition definition) {
+        this.stores = stores;
+        this.storage = storage;
+        this.account = definition.account();
+        this.name = definition.config().name();
+        this.created = definition.created();
+        this.isMemory = definition.config().storage() == StorageType.MEMORY;
+        this.assignment = definition.assignment();
+    }
+
+    /** Stops a stream of a registry. Called on the control lane. */
+    static CompletableFuture<StreamReplica> ofStopped(LaneStores stores, StreamEntry running) {
+        return running.ask(consumers -> {
+            StreamStorage storage = stores.storageOf(consumers.stream());
+            StreamReplica copy = new StreamReplica(stores, storage, storage.definition());
+            copy.runs(running, consumers);
+            copy.stop();
+            return copy;
+        });
+    }
+
+    /** The name of the account; any thread may ask. */
+    public String account() {
+        return account;
+    }
+
+    /** The name of the stream; any thread may ask. */
+    public String name() {
+        return name;
+    }
+
+    /** When the stream was created; any thread may ask. */
+    public Instant created() {
+        return created;
+    }
+
+    /** Whether it counts as a memory stream; any thread may ask. */
+    public boolean isMemory() {
+        return isMemory;
+    }
+
+    /** See {@link StreamDefinition#assignment}; any thread may ask. */
+    public String assignment() {
+        return assignment;
+    }
+
+    /** The running stream, or null; any thread may ask. */
+    public @Nullable StreamEntry entry() {
+        return entry;
+    }
+
+    /** The messages. */
+    public StreamStore store() {
+        return storage.store();
+    }
+
+    /** What is stored of the stream besides its messages. */
+    public StreamDefinition definition() {
+        return storage.definition();
+    }
+
+    /** Runs {@code work} on the lane; the future completes there, once all that the copy holds then is durable. Thread-safe. */
+    public <T> CompletableFuture<T> ask(Supplier<T> work) {
+        return storage.lane()
+                .lane()
+                .ask(() -> {
+                    if (isClosed) {
+                        throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
+                    }
+                    T result = work.get();
+                    return storage.shared().commits().future(storage.logPosition(), result);
+                })
+                .thenCompose(durable -> durable);
+    }
+
+    /** The same for work without a result. */
+    public CompletableFuture<Boolean> change(Runnable work) {
+        return ask(() -> {
+            work.run();
+            return true;
+        });
+    }
+
+    /** A cluster has taken over the stream, which was here before. */
+    public void assign(String given) {
+        StreamConfig config = definition().config();
+        storage.begin(config);
+        storage.save(new StreamDefinition(account, created, config, given));
+        assignment = given;
+    }
+
+    /** Fails with 10008 while the store is being repaired. */
+    public void requireComplete() {
+        if (!store().isComplete()) {
+            throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
+        }
+    }
+
+    /** Starts the stream, and enters it in the registry of its account. */
+    public StreamConsumers start(JetStreamAccount owner, Supplier<@Nullable ClusterInfo> cluster) {
+        requireComplete();
+        StreamDefinition definition = definition();
+        StreamEntry made = new StreamEntry(owner, definition.config(), created);
+        Stream stream = stores.place(storage, owner, definition, cluster);
+        StreamConsumers consumers = new StreamConsumers(made, stream);
+        runs(made, consumers);
+        try {
+            consumers().forEach(consumers::resume);
+            stream.start();
+
+        } catch (RuntimeException e) {
+            stop();
+            throw e;
+        }
+        owner.context().lane().execute(() -> {
+            owner.register(made);
+            made.opened(stream, consumers);
+        });
+        return consumers;
+    }
+
+    private void runs(StreamEntry registered, StreamConsumers consumers) {
+        stores.stopped().remove(this);
+        entry = registered;
+        running = consumers;
+    }
+
+    /** What answers direct gets from the store while the stream does not run here. */
+    public ReplicaReader newReader(JetStreamAccount owner, StreamConfig config, Consumer<HeldGet> holder) {
+        AccountOnLane host = stores.hostOf(storage, owner, config, LaneStores.NO_CLUSTER);
+        return new ReplicaReader(
+                storage.shared(), host, config, store(), () -> !isClosed && store().isComplete(), holder);
+    }
+
+    /** The stream if it runs here, or null. */
+    public @Nullable Stream stream() {
+        return running == null ? null : running.stream();
+    }
+
+    /** Whether a change is half done, which other replicas apply as a whole. */
+    public boolean isInMidChange() {
+        return running != null && running.stream().purges().isRunning();
+    }
+
+    /** Has other servers stop sending requests to the stream; {@link #stop} has to follow. */
+    public void withdraw() {
+        if (running != null) {
+            running.stream().host().withdraw();
+        }
+    }
+
+    /** Stops the stream if it runs; it can be started again, here or elsewhere. */
+    public void stop() {
+        end(consumers -> unstored = consumers.resign().stream()
+                .filter(kept -> kept.store() == ConsumerStore.NONE
+                        && !kept.definition().config().direct())
+                .toList());
+        if (!isClosed && !storage.isReplicated()) {
+            stores.stopped().add(this);
+        }
+    }
+
+    /**
+     * Stops the stream, and refuses all that is asked from now on.
+     *
+     * @param isDeleted whether clients are notified that the stream is deleted
+     */
+    public void close(boolean isDeleted) {
+        isClosed = true;
+        stores.stopped().remove(this);
+        end(isDeleted ? StreamConsumers::deleteStream : StreamConsumers::resign);
+    }
+
+    private void end(Consumer<StreamConsumers> how) {
+        StreamConsumers consumers = running;
+        StreamEntry registered = entry;
+        if (consumers == null || registered == null) {
+            return;
+        }
+        running = null;
+        registered.account().context().lane().execute(() -> registered.account().forget(registered));
+        entry = null;
+        storage.lane().lane().runSafely(() -> how.accept(consumers));
+        stores.forget(consumers.stream());
+        store().onRemoval(RemovalListener.NOBODY);
+    }
+
+    /** The consumers of a stream that does not run. */
+    public List<StoppedConsumer> consumers() {
+        List<StoppedConsumer> all = new ArrayList<>(storage.consumers());
+        all.addAll(unstored);
+        return all;
+    }
+
+    /** Replaces the configuration of a stream that does not run. */
+    public void configure(StreamConfig config) {
+        storage.save(definition().with(config));
+    }
+
+    /** Replaces the consumers of a stream that does not run. */
+    public void replaceConsumers(Map<ConsumerDefinition, ConsumerState> others) {
+        store().beginGroup();
+        try {
+            storage.consumers().forEach(kept -> kept.store().delete());
+            unstored = others.entrySet().stream()
+                    .map(each -> new StoppedConsumer(
+                            each.getKey(), each.getValue(), storage.consumerStore(each.getKey(), each.getValue())))
+                    .filter(kept -> kept.store() == ConsumerStore.NONE)
+                    .toList();
+        } finally {
+            store().endGroup();
+        }
+    }
+
+    StreamStorage storage() {
+        return storage;
+    }
+}

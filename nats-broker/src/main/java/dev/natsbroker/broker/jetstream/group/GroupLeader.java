@@ -1,0 +1,121 @@
+package dev.natsbroker.broker.jetstream.group;
+
+import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
+import dev.natsbroker.broker.jetstream.engine.StreamReplica;
+import dev.natsbroker.broker.jetstream.peer.Retries;
+import dev.natsbroker.broker.lane.Lane;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** What the leader of a group can do during one term. Thread-safe; after the term everything fails with 10008. */
+public final class GroupLeader {
+
+    private final Lane lane;
+    private final GroupStores stores;
+    private final long term;
+    private final long fence;
+    private final List<StreamReplica> copies;
+    private volatile boolean hasEnded;
+
+    GroupLeader(Lane lane, GroupStores stores, long term) {
+        this.lane = lane;
+        this.stores = stores;
+        this.term = term;
+        this.fence = stores.fence();
+        this.copies = new ArrayList<>(stores.copies());
+    }
+
+    /** The number of the term. */
+    public long term() {
+        return term;
+    }
+
+    /** The latest revision of the catalog that an earlier leader has acted on. */
+    public long fence() {
+        return fence;
+    }
+
+    /** The streams that the term has begun with; called once. */
+    public List<StreamReplica> takeCopies() {
+        List<StreamReplica> taken = List.copyOf(copies);
+        copies.clear();
+        return taken;
+    }
+
+    /** Runs {@code work} on the lane, as something that this revision of the catalog asks for. */
+    public <T> CompletableFuture<T> act(long revision, Supplier<CompletableFuture<T>> work) {
+        return lane.ask(() -> {
+                    if (hasEnded || stores.log().hasFailed()) {
+                        return Retries.<T>unavailable();
+                    }
+                    if (revision > stores.fence()) {
+                        stores.fence(revision);
+                    }
+                    return work.get();
+                })
+                .thenCompose(result -> result);
+    }
+
+    /** Makes an empty store. */
+    public CompletableFuture<StreamReplica> create(long revision, long number, StreamDefinition definition) {
+        return act(revision, () -> stores.create(number, definition));
+    }
+
+    /** Begins a store with what a majority of the servers has {@linkplain StoreExports exported}, this one included. */
+    public CompletableFuture<StreamReplica> importStore(long revision, long number) {
+        return act(revision, () -> stores.importStore(number));
+    }
+
+    /** Stops a stream that this revision has frozen; returns a committed position after which its store does not change. */
+    public CompletableFuture<Long> freeze(long revision, long number) {
+        return act(revision, () -> {
+            StreamReplica copy = stores.copy(number);
+            if (copy == null) {
+                return Retries.unavailable();
+            }
+            copy.stop();
+            Objects.requireNonNull(stores.store(number)).logAll();
+            long position = stores.log().position();
+            return stores.committed(position).thenApply(committed -> position);
+        });
+    }
+
+    /** Ends a store; see {@link StreamReplica#close}. */
+    public CompletableFuture<Boolean> drop(long revision, long number, boolean isDeleted) {
+        return act(revision, () -> {
+            stores.drop(number, isDeleted);
+            return stores.committed();
+        });
+    }
+
+    /** Completes once a majority has confirmed that this server still leads. */
+    public CompletableFuture<Boolean> confirm() {
+        return act(0, () -> {
+            stores.log().probe();
+            return stores.committed();
+        });
+    }
+
+    /** Has other servers stop sending requests to the streams; {@link #rest} has to follow. */
+    public CompletableFuture<Boolean> withdraw() {
+        return act(0, () -> {
+            stores.copies().forEach(StreamReplica::withdraw);
+            return CompletableFuture.completedFuture(true);
+        });
+    }
+
+    /** Stops all streams; completes when everything that they have done is committed. */
+    public CompletableFuture<Boolean> rest() {
+        return act(0, () -> {
+            stores.copies().forEach(StreamReplica::stop);
+            return stores.committed();
+        });
+    }
+
+    void end() {
+        hasEnded = true;
+    }
+}

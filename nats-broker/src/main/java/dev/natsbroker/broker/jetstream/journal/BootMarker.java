@@ -1,0 +1,44 @@
+package dev.natsbroker.broker.jetstream.journal;
+
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+
+/**
+ * Notes in which run of the operating system the journals are written. If it is the same when they are recovered, only the process has ended,
+ * and the page cache has outlived it: nothing is torn, and whatever is missing is damage.
+ */
+final class BootMarker {
+    static final String NAME = "boot";
+    private static final int LENGTH_MAX = 256;
+
+    private BootMarker() {}
+
+    /** Whether the operating system has run without a break since {@link #write}. */
+    static boolean isOfThisBoot(Disk disk, Path journals) throws IOException {
+        Path path = journals.resolve(NAME);
+        if (disk.bootId().isEmpty() || !disk.exists(path)) {
+            return false;
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(LENGTH_MAX);
+        try (DiskFile file = disk.openExisting(path)) {
+            int length = file.read(bytes, 0);
+            return new String(bytes.array(), 0, length, StandardCharsets.UTF_8).equals(disk.bootId());
+        }
+    }
+
+    /** Not forced: a loss of power that takes it away begins another run anyway. */
+    static void write(Disk disk, Path journals) throws IOException {
+        Path path = journals.resolve(NAME);
+        disk.delete(path);
+        if (!disk.bootId().isEmpty()) {
+            disk.createDirectories(journals);
+            try (DiskFile file = disk.open(path)) {
+                file.write(ByteBuffer.wrap(disk.bootId().getBytes(StandardCharsets.UTF_8)), 0);
+            }
+        }
+    }
+}

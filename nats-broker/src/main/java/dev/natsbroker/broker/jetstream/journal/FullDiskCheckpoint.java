@@ -1,0 +1,39 @@
+package dev.natsbroker.broker.jetstream.journal;
+
+/** A checkpoint in the place of what the journal has no space for: what was gathered stands apart until it has ended. Owned by the lane. */
+final class FullDiskCheckpoint {
+    private final JournalCore journal;
+    private final GroupCommit group;
+    private final PendingBlock gathering;
+    private final Checkpointer checkpointer;
+
+    FullDiskCheckpoint(JournalCore journal, GroupCommit group, PendingBlock gathering, Checkpointer checkpointer) {
+        this.journal = journal;
+        this.group = group;
+        this.gathering = gathering;
+        this.checkpointer = checkpointer;
+    }
+
+    /** Begins, unless a force or another checkpoint has to end first; whether one runs. */
+    boolean begin() {
+        if (!group.isRunning() && !journal.hasFailed()) {
+            if (!checkpointer.isRunning()) {
+                checkpointer.logAll();
+                gathering.cut();
+            }
+            checkpointer.standIn(journal.position());
+        }
+        return checkpointer.standsIn();
+    }
+
+    /** It holds everything up to {@code position}. */
+    void succeeded(long position) {
+        gathering.dropCut();
+        group.coveredUpTo(position);
+    }
+
+    /** It found no space either; returns whether so much may wait in memory. */
+    boolean failed() {
+        return gathering.rejoin();
+    }
+}

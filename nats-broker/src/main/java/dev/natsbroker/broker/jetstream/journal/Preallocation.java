@@ -1,0 +1,76 @@
+package dev.natsbroker.broker.jetstream.journal;
+
+import dev.natsbroker.broker.disk.DiskFullException;
+import java.nio.ByteBuffer;
+
+/**
+ * Keeps preallocated space, written with zeros, after the blocks of a new file: a force is faster if the file system has no metadata to write. Owned by
+ * the lane.
+ */
+final class Preallocation {
+    private static final int CHUNKS = 4;
+    /** How much is written with one call. */
+    private static final int ONE_WRITE = 256 << 10;
+
+    private final JournalCore journal;
+    private final int chunkBytes;
+    private final ByteBuffer zeros;
+    private boolean refused;
+
+    Preallocation(JournalCore journal) {
+        this.journal = journal;
+        chunkBytes = journal.options().zeroChunkBytes();
+        int page = BlockFormat.PAGE_BYTES;
+        int bytes = (int) BlockFormat.pageUp(Math.min(chunkBytes, ONE_WRITE));
+        zeros = ByteBuffer.allocateDirect(bytes + page).alignedSlice(page);
+    }
+
+    /** How much preallocated space is kept after the blocks. */
+    static long ahead(JournalOptions options) {
+        return (long) options.zeroChunkBytes() * CHUNKS;
+    }
+
+    /** Whether the last chunk found no space, or there is none for it. */
+    boolean isRefused() {
+        return refused;
+    }
+
+    /** Writes no more: what space there is, or will be, is needed for more than zeros. */
+    void pause() {
+        refused = true;
+    }
+
+    /** The next try may be made at once. */
+    void forgetRefusal() {
+        refused = false;
+    }
+
+    /** Has the next chunk of {@code file} written if there is little left. */
+    void keep(JournalFile file) {
+        if (!refused && file.planZeros(chunkBytes, ahead(journal.options()))) {
+            journal.sync().executeLater(() -> write(file));
+        }
+    }
+
+    private void write(JournalFile file) {
+        try {
+            file.writeZeros(zeros);
+            journal.lane().execute(() -> written(file));
+        } catch (DiskFullException e) {
+            journal.lane().execute(() -> {
+                file.zerosDone(false);
+                refused = true;
+                journal.retryLater();
+            });
+        } catch (Throwable e) {
+            journal.failFromSync("write", e);
+        }
+    }
+
+    private void written(JournalFile file) {
+        file.zerosDone(true);
+        if (file == journal.currentFile() && !journal.hasFailed() && !journal.isClosing()) {
+            keep(file);
+        }
+    }
+}

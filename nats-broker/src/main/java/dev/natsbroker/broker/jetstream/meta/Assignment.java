@@ -1,0 +1,36 @@
+package dev.natsbroker.broker.jetstream.meta;
+
+import dev.natsbroker.broker.jetstream.peer.LivePeers;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a stream is stored.
+ *
+ * @param copy names what is stored there: the revision of the catalog that has placed it
+ * @param group the id of the group, or {@link #NO_GROUP} for a stream with one replica
+ * @param servers the names of the servers that hold it, sorted
+ */
+public record Assignment(long copy, long group, List<String> servers) {
+
+    /** In the place of a group: the local journal of a server. */
+    public static final long NO_GROUP = 0;
+
+    /** Whether a group holds it. */
+    public boolean isReplicated() {
+        return group != NO_GROUP;
+    }
+
+    /** Whether none of its servers is heard. */
+    public boolean isOfflineIn(LivePeers roster) {
+        return servers.stream().noneMatch(roster::isOnline);
+    }
+
+    /** The server that serves it as far as is known, or null. */
+    public @Nullable String leaderIn(LivePeers roster) {
+        if (isReplicated()) {
+            return roster.leaderOf(group);
+        }
+        return roster.isOnline(servers.get(0)) ? servers.get(0) : null;
+    }
+}

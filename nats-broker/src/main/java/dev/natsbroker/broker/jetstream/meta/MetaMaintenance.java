@@ -1,0 +1,155 @@
+package dev.natsbroker.broker.jetstream.meta;
+
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.peer.BootstrapRecord;
+import dev.natsbroker.broker.jetstream.peer.ClusterClock;
+import dev.natsbroker.broker.jetstream.peer.ServerProfile;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * What the meta leader sees to without being asked: it enters servers, moves streams that lack replicas, thaws streams whose move is stuck, and
+ * ends groups that nobody uses. Owned by the control lane.
+ */
+public final class MetaMaintenance {
+
+    private static final Duration FROZEN_MAX = Duration.ofSeconds(10);
+    private static final Duration UNUSED_MAX = Duration.ofMinutes(5);
+    private static final int MOVES_AT_ONCE = 32;
+
+    private final MetaContext meta;
+    private final MoveDecisions moves;
+    private final BootstrapRecord charter;
+    private final ClusterClock pace;
+    private final Map<MoveDecisions.Stage, Long> frozenSince = new HashMap<>();
+    private final Map<Long, Long> unusedSince = new HashMap<>();
+    private CompletableFuture<?> entering = CompletableFuture.completedFuture(null);
+    private CompletableFuture<?> lastMove = CompletableFuture.completedFuture(null);
+    private int turn;
+
+    /** The upkeep of the cluster with this charter. */
+    public MetaMaintenance(MetaContext meta, BootstrapRecord charter, ClusterClock pace) {
+        this.meta = meta;
+        this.moves = new MoveDecisions(meta);
+        this.charter = charter;
+        this.pace = pace;
+    }
+
+    /** Enters the servers that are new, or have changed. */
+    public void enterServers() {
+        if (meta.group().isLeader() && entering.isDone() && !newServers().isEmpty()) {
+            entering = meta.group().decide(change -> {
+                // All are named again: a server that comes from version 0.2.0 has stored them without the newer fields.
+                change.servers().addAll(meta.catalog().servers().values());
+                change.servers().addAll(newServers());
+            });
+        }
+    }
+
+    private List<ServerRecord> newServers() {
+        List<ServerRecord> found = new ArrayList<>();
+        meta.roster().online().forEach((name, heartbeat) -> {
+            ServerRecord known = meta.catalog().servers().get(name);
+            ServerProfile profile = heartbeat.profile();
+            boolean isNew = known == null
+                    || (known.removed()
+                            ? !known.profile().store().equals(profile.store())
+                            : !known.profile().equals(profile));
+            if (isNew && (heartbeat.charter() == null || charter.equals(heartbeat.charter()))) {
+                found.add(new ServerRecord(name, profile, false));
+            }
+        });
+        return found;
+    }
+
+    /** Removes a server; its streams move to others as soon as there are enough of them. */
+    public CompletableFuture<Long> remove(ServerRecord server) {
+        return meta.group().decide(change -> {
+            if (meta.catalog().serverNames(false).equals(Set.of(server.name()))) {
+                throw JetStreamError.RAFT_GENERAL.toException("the last server of a cluster cannot be removed");
+            }
+            change.servers().add(new ServerRecord(server.name(), server.profile(), true));
+        });
+    }
+
+    /** Looks at all streams and groups; called about once a second. */
+    public void review() {
+        if (meta.group().isLeader()) {
+            List<StreamRecord> streams = meta.catalog().streams();
+            moveMisplaced(streams);
+            thawStuck(streams);
+            endUnusedGroups();
+        }
+    }
+
+    /** In turns: those for which there are no servers must not keep the others waiting. */
+    private void moveMisplaced(List<StreamRecord> streams) {
+        Set<String> removed = meta.catalog().serverNames(true);
+        List<StreamRecord> misplaced =
+                streams.stream().filter(stream -> isMisplaced(stream, removed)).toList();
+        int count = lastMove.isDone() ? Math.min(MOVES_AT_ONCE, misplaced.size()) : 0;
+        for (int i = 0; i < count; i++) {
+            StreamRecord stream = misplaced.get(Math.floorMod(turn++, misplaced.size()));
+            lastMove = lacksReplicas(stream) && !stream.site().isReplicated()
+                    ? moves.placeAdopted(stream.key(), meta.clusterOf(stream))
+                    : moves.withinCluster(stream.key(), Set.of());
+        }
+    }
+
+    private static boolean isMisplaced(StreamRecord stream, Set<String> removed) {
+        List<String> servers = plannedServers(stream);
+        return lacksReplicas(stream)
+                || !Collections.disjoint(servers, removed)
+                || !Collections.disjoint(servers, stream.evacuated());
+    }
+
+    /** A stream is adopted on one server, and rescued on those that are left, whatever its configuration says. */
+    private static boolean lacksReplicas(StreamRecord stream) {
+        return plannedServers(stream).size() != stream.config().numReplicas();
+    }
+
+    private static List<String> plannedServers(StreamRecord stream) {
+        Move move = stream.move();
+        return (move == null ? stream.site() : move.target()).servers();
+    }
+
+    private void thawStuck(List<StreamRecord> streams) {
+        Set<MoveDecisions.Stage> frozen = streams.stream()
+                .filter(stream -> stream.frozenAt() != 0)
+                .map(stream -> Objects.requireNonNull(MoveDecisions.Stage.of(stream)))
+                .collect(Collectors.toSet());
+        overdue(frozenSince, frozen, FROZEN_MAX).forEach(moves::thaw);
+    }
+
+    private void endUnusedGroups() {
+        List<Long> overdue = overdue(unusedSince, unusedGroups(), UNUSED_MAX);
+        if (!overdue.isEmpty()) {
+            meta.group()
+                    .decide(change ->
+                            overdue.stream().filter(unusedGroups()::contains).forEach(change.removedGroups()::add));
+        }
+    }
+
+    private Set<Long> unusedGroups() {
+        return meta.catalog().groups().values().stream()
+                .filter(group -> !meta.catalog().isUsed(group))
+                .map(GroupRecord::id)
+                .collect(Collectors.toSet());
+    }
+
+    /** Those of {@code present} that every review has found for at least {@code limit}. */
+    private <T> List<T> overdue(Map<T, Long> since, Set<T> present, Duration limit) {
+        since.keySet().retainAll(present);
+        return present.stream()
+                .filter(each -> pace.hasPassed(limit, since.computeIfAbsent(each, first -> pace.nanoTime())))
+                .toList();
+    }
+}

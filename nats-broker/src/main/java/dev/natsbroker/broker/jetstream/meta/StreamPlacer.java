@@ -1,0 +1,224 @@
+package dev.natsbroker.broker.jetstream.meta;
+
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.jetstream.model.Placement;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.peer.LivePeers;
+import dev.natsbroker.broker.jetstream.peer.ServerProfile;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the site for one stream: first its servers, then one of the few groups that these have together. Used once, on the control lane. */
+final class StreamPlacer {
+
+    /** A server with so many groups gets no further one if the stream fits into any that exists. */
+    private static final int GROUPS_OF_SERVER = 12;
+
+    private static final String EXCLUDED = "!jetstream";
+
+    private final Catalog catalog;
+    private final LivePeers roster;
+    private final StreamConfig config;
+    private final PlacementRequest wish;
+    private final ServerLoads loads;
+    private final Placement placement;
+    private final @Nullable String uniqueTag;
+    private final Set<String> reasons = new TreeSet<>();
+    private final Set<String> unmatchedTags = new TreeSet<>();
+    private final Set<String> excludedTags = new TreeSet<>();
+
+    StreamPlacer(Catalog catalog, LivePeers roster, @Nullable String uniqueTag, String account, StreamConfig config, PlacementRequest wish) {
+        this.catalog = catalog;
+        this.roster = roster;
+        this.config = config;
+        this.wish = wish;
+        this.loads = catalog.loadsWithout(new StreamKey(account, config.name()));
+        this.placement = Objects.requireNonNullElse(config.placement(), new Placement("", List.of(), ""));
+        this.uniqueTag = uniqueTag == null
+                        || Stream.concat(placement.tags().stream(), wish.tags().stream())
+                                .anyMatch(tag -> begins(tag, uniqueTag))
+                ? null
+                : uniqueTag;
+    }
+
+    private static boolean begins(String tag, String prefix) {
+        return tag.regionMatches(true, 0, prefix, 0, prefix.length());
+    }
+
+    /** Whether the stream may lie on exactly these servers. */
+    boolean fits(Collection<String> names) {
+        return names.size() == config.numReplicas() && choose(recordsOf(names)).size() == names.size();
+    }
+
+    /** Whether these servers can reserve what the stream asks for. */
+    boolean hasSpace(Collection<String> names) {
+        return recordsOf(names).stream().allMatch(server -> loads.hasSpace(server, config));
+    }
+
+    private List<ServerRecord> recordsOf(Collection<String> names) {
+        return catalog.servers().values().stream()
+                .filter(server -> names.contains(server.name()))
+                .toList();
+    }
+
+    /**
+     * The site; a group that it needs is added to {@code change}.
+     *
+     * @throws JetStreamException 10005 with the reasons, if there are not enough servers
+     */
+    Assignment place(CatalogChange change) {
+        Map<String, List<ServerRecord>> clusters =
+                new TreeMap<>(Comparator.comparing((String name) -> !name.equals(wish.cluster()))
+                        .thenComparing(name -> name));
+        catalog.servers().values().stream()
+                .filter(server ->
+                        wish.triesOthers() || server.profile().cluster().equals(wish.cluster()))
+                .sorted(Comparator.comparing((ServerRecord server) -> !roster.isStaying(server.name()))
+                        .thenComparing(
+                                server -> Integer.toUnsignedLong(wish.keep().indexOf(server.name())))
+                        .thenComparing(loads::streamsOn))
+                .forEach(server -> clusters.computeIfAbsent(server.profile().cluster(), name -> new ArrayList<>())
+                        .add(server));
+        for (List<ServerRecord> candidates : clusters.values()) {
+            List<ServerRecord> chosen = choose(candidates);
+            if (chosen.size() == config.numReplicas()
+                    && hasQuorum(chosen.stream().map(ServerRecord::name).toList())) {
+                return siteOn(chosen, change);
+            }
+        }
+        throw JetStreamError.CLUSTER_NO_PEERS.toException("no suitable peers for placement" + String.join("", reasons)
+                + listed(", tags not matched", unmatchedTags) + listed(", tags excluded", excludedTags));
+    }
+
+    private static String listed(String reason, Set<String> tags) {
+        return tags.isEmpty() ? "" : reason + " ['" + String.join("', '", tags) + "']";
+    }
+
+    private boolean hasQuorum(Collection<String> servers) {
+        return holds(servers.stream().filter(roster::isOnline).count() > servers.size() / 2, "peer offline");
+    }
+
+    private boolean holds(boolean condition, String reasonAgainst) {
+        if (!condition) {
+            reasons.add(", " + reasonAgainst);
+        }
+        return condition;
+    }
+
+    private List<ServerRecord> choose(List<ServerRecord> candidates) {
+        List<ServerRecord> chosen = new ArrayList<>();
+        Set<String> takenTags = new HashSet<>();
+        for (ServerRecord server : candidates) {
+            if (chosen.size() < config.numReplicas()
+                    && suits(server)
+                    && holds(isUnique(server, takenTags), "server tag not unique")) {
+                chosen.add(server);
+            }
+        }
+        return chosen;
+    }
+
+    private boolean suits(ServerRecord server) {
+        return !server.removed()
+                && !wish.avoid().contains(server.name())
+                && (placement.cluster().isEmpty()
+                        || placement.cluster().equals(server.profile().cluster()))
+                && holds(!server.profile().hasTag(EXCLUDED), "exclude tag set")
+                && placement.tags().stream().allMatch(tag -> matches(server.profile(), tag))
+                && (wish.keep().contains(server.name())
+                        || wish.tags().stream().allMatch(tag -> matches(server.profile(), tag)))
+                && holds(loads.hasSpace(server, config), "insufficient storage");
+    }
+
+    private boolean matches(ServerProfile server, String wanted) {
+        boolean excludes = wanted.startsWith("!");
+        String tag = excludes ? wanted.substring(1) : wanted;
+        boolean matches = server.hasTag(tag) != excludes;
+        if (!matches) {
+            (excludes ? excludedTags : unmatchedTags).add(tag);
+        }
+        return matches;
+    }
+
+    private boolean isUnique(ServerRecord server, Set<String> taken) {
+        String prefix = uniqueTag;
+        return prefix == null
+                || server.profile().tags().stream()
+                        .filter(tag -> begins(tag, prefix))
+                        .findFirst()
+                        .map(taken::add)
+                        .orElse(false);
+    }
+
+    private Assignment siteOn(List<ServerRecord> chosen, CatalogChange change) {
+        if (chosen.size() == 1) {
+            return new Assignment(
+                    change.revision(), Assignment.NO_GROUP, List.of(chosen.get(0).name()));
+        }
+        GroupRecord group = groupOf(chosen, change);
+        return new Assignment(
+                change.revision(), group.id(), group.servers().stream().sorted().toList());
+    }
+
+    /** Servers have one group together for each of them, so that each can lead one. */
+    private GroupRecord groupOf(List<ServerRecord> chosen, CatalogChange change) {
+        Map<String, String> stores = new LinkedHashMap<>();
+        chosen.forEach(server -> stores.put(server.name(), server.profile().store()));
+        boolean isCrowded = stores.keySet().stream().anyMatch(server -> groupsOf(server) >= GROUPS_OF_SERVER);
+        List<GroupRecord> usable = catalog.groups().values().stream()
+                .filter(group -> group.servers().equals(stores.keySet()) || isCrowded && isAsGood(group, chosen.get(0)))
+                .filter(this::isAlive)
+                .sorted(Comparator.comparing(loads::streamsIn))
+                .toList();
+        if (!usable.isEmpty() && (isCrowded || usable.size() >= chosen.size() || loads.streamsIn(usable.get(0)) == 0)) {
+            return usable.get(0);
+        }
+        String firstLeader = Collections.min(
+                stores.keySet(),
+                Comparator.comparing((String server) -> !roster.isStaying(server))
+                        .thenComparing(this::groupsLedBy));
+        GroupRecord made = new GroupRecord(change.revision(), stores, firstLeader);
+        change.groups().add(made);
+        return made;
+    }
+
+    /** A group whose majority has lost its disks at the same time never has a leader again. */
+    private boolean isAlive(GroupRecord group) {
+        long unchanged = recordsOf(group.servers()).stream()
+                .filter(server ->
+                        server.profile().store().equals(group.founders().get(server.name())))
+                .count();
+        return roster.leaderOf(group.id()) != null
+                || unchanged > group.servers().size() / 2;
+    }
+
+    private boolean isAsGood(GroupRecord group, ServerRecord best) {
+        return fits(group.servers()) && group.servers().contains(best.name()) && hasQuorum(group.servers());
+    }
+
+    private long groupsOf(String server) {
+        return catalog.groups().values().stream()
+                .filter(group -> group.servers().contains(server))
+                .count();
+    }
+
+    private long groupsLedBy(String server) {
+        return catalog.groups().values().stream()
+                .filter(group ->
+                        server.equals(Objects.requireNonNullElse(roster.leaderOf(group.id()), group.firstLeader())))
+                .count();
+    }
+}

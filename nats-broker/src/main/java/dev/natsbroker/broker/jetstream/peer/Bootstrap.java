@@ -1,0 +1,98 @@
+package dev.natsbroker.broker.jetstream.peer;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets servers without a cluster agree on the one that founds it. Each backs the first name that it hears, and stays with that server for as long
+ * as the server backs itself. A server founds when it is connected to a majority of the configured servers and all that it hears back it. Two
+ * majorities share a server, so that there are never two founders. Owned by the control lane.
+ */
+public final class Bootstrap {
+
+    /** How long nothing has to change, so that servers that start together found together. */
+    private static final Duration CALM = Duration.ofMillis(200);
+    /** The same if there may be servers with JetStream that no route tells of. */
+    private static final Duration CALM_IN_DOUBT = Duration.ofSeconds(2);
+
+    private final String self;
+    private final ClusterClock pace;
+    private final RandomGenerator random;
+    private String backs;
+    private Set<String> backers = Set.of();
+    private long calmSince;
+
+    /** At first a server backs itself. */
+    public Bootstrap(String self, ClusterClock pace, RandomGenerator random) {
+        this.self = self;
+        this.pace = pace;
+        this.random = random;
+        this.backs = self;
+    }
+
+    /** The server that this one wants to found the cluster. */
+    public String backs() {
+        return backs;
+    }
+
+    /**
+     * The cluster to belong to, or null if there is none yet.
+     *
+     * @param online the servers that are heard, this one included
+     */
+    public @Nullable BootstrapRecord consider(SortedMap<String, Heartbeat> online, Topology around) {
+        List<BootstrapRecord> heard = chartersOf(online);
+        if (!heard.isEmpty()) {
+            return heard.size() == 1 ? heard.get(0) : null;
+        }
+        if (around.awaitsHub()) {
+            return null;
+        }
+        Heartbeat backed = online.get(backs);
+        if (backs.equals(self) || backed == null || !backed.backs().equals(backs)) {
+            backs = online.isEmpty() ? self : online.firstKey();
+        }
+        Set<String> now = isBackedByAll(online, around) ? Set.copyOf(online.keySet()) : Set.of();
+        if (!now.equals(backers)) {
+            backers = now;
+            calmSince = pace.nanoTime();
+        }
+        boolean isSure = around.otherClusters() == Topology.Gateways.NONE
+                && online.size() >= Math.max(around.expected(), around.connected());
+        return backers.contains(self) && pace.hasPassed(isSure ? CALM : CALM_IN_DOUBT, calmSince)
+                ? found(online)
+                : null;
+    }
+
+    /** The clusters that these servers belong to. If there are several, only an operator knows the right one. */
+    public static List<BootstrapRecord> chartersOf(Map<String, Heartbeat> online) {
+        return online.values().stream()
+                .map(Heartbeat::charter)
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
+    }
+
+    private boolean isBackedByAll(Map<String, Heartbeat> online, Topology around) {
+        return backs.equals(self)
+                && around.connected() > around.expected() / 2
+                && around.otherClusters() != Topology.Gateways.SOME_MISSING
+                && online.keySet().containsAll(around.storing())
+                && online.values().stream()
+                        .allMatch(heartbeat -> heartbeat.backs().equals(self));
+    }
+
+    private BootstrapRecord found(Map<String, Heartbeat> online) {
+        Map<String, String> founders = new TreeMap<>();
+        online.forEach(
+                (name, heartbeat) -> founders.put(name, heartbeat.profile().store()));
+        return new BootstrapRecord(Long.toHexString(random.nextLong()), founders, self);
+    }
+}

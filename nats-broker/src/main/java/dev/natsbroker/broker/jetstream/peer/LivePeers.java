@@ -1,0 +1,116 @@
+package dev.natsbroker.broker.jetstream.peer;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The JetStream servers that this one hears, itself included. Changed on the control lane; any thread may read. */
+public final class LivePeers {
+
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
+
+    private record Heard(Heartbeat heartbeat, List<Usage> usage, long atNanos) {}
+
+    private final ClusterClock pace;
+    private final Map<String, Heard> servers = new ConcurrentHashMap<>();
+
+    private final Map<BootstrapRecord, Long> rescuedAt = new ConcurrentHashMap<>();
+
+    /** One that has heard nobody. */
+    public LivePeers(ClusterClock pace) {
+        this.pace = pace;
+    }
+
+    /** Notes the latest heartbeat of a server. */
+    public void heard(String server, Heartbeat heartbeat) {
+        Heard before = servers.get(server);
+        List<Usage> usage = Objects.requireNonNullElse(heartbeat.usage(), before == null ? List.of() : before.usage);
+        servers.put(server, new Heard(heartbeat, usage, pace.nanoTime()));
+        if (heartbeat.charter() != null) {
+            rescuedAt.merge(heartbeat.charter(), heartbeat.recovery().rescuedAt(), Math::max);
+        }
+    }
+
+    /** The latest revision of a cluster's catalog at which, as any server has said, replicas were given up. */
+    public long rescuedAt(BootstrapRecord cluster) {
+        return rescuedAt.getOrDefault(cluster, 0L);
+    }
+
+    /** The latest heartbeats of the servers that are online, by their names. */
+    public SortedMap<String, Heartbeat> online() {
+        SortedMap<String, Heartbeat> online = new TreeMap<>();
+        servers.forEach((name, heard) -> {
+            if (isRecent(heard)) {
+                online.put(name, heard.heartbeat);
+            }
+        });
+        return online;
+    }
+
+    private boolean isRecent(Heard heard) {
+        return heard.heartbeat.presence() != Heartbeat.Presence.GONE && !pace.hasPassed(SILENCE_MAX, heard.atNanos);
+    }
+
+    /** Whether a server was heard a moment ago. */
+    public boolean isOnline(String server) {
+        Heard heard = servers.get(server);
+        return heard != null && isRecent(heard);
+    }
+
+    /** The time since a server was heard; 0 if it never was. */
+    public long silentNanos(String server) {
+        Heard heard = servers.get(server);
+        return heard == null ? 0 : pace.nanoTime() - heard.atNanos;
+    }
+
+    /** Whether a server is online and has not said that it will stop. */
+    public boolean isStaying(String server) {
+        Heard heard = servers.get(server);
+        return heard != null && isRecent(heard) && heard.heartbeat.presence() == Heartbeat.Presence.STAYING;
+    }
+
+    /** What a server has said last of its replica of a group. */
+    public ReplicaProgress progressOf(String server, String group) {
+        Heard heard = servers.get(server);
+        if (heard == null) {
+            return ReplicaProgress.UNKNOWN;
+        }
+        Map<String, ReplicaProgress> replicas = heard.heartbeat.replicas();
+        return replicas == null
+                ? ReplicaProgress.ALWAYS_COMPLETE
+                : replicas.getOrDefault(group, ReplicaProgress.UNKNOWN);
+    }
+
+    /** Whether a server runs version 0.2.0, which gives other replicas all its files or nothing. */
+    public boolean copiesFilesOnly(String server) {
+        Heard heard = servers.get(server);
+        return heard != null && heard.heartbeat.replicas() == null;
+    }
+
+    /** The server that serves a group, or null. */
+    public @Nullable String leaderOf(long group) {
+        String leader = null;
+        long latest = -1;
+        for (Map.Entry<String, Heard> each : servers.entrySet()) {
+            long term = each.getValue().heartbeat.leads().getOrDefault(group, -1L);
+            if (term > latest && isRecent(each.getValue())) {
+                leader = each.getKey();
+                latest = term;
+            }
+        }
+        return leader;
+    }
+
+    /** What the servers that are online have reported. */
+    public List<Usage> usage() {
+        return servers.values().stream()
+                .filter(this::isRecent)
+                .flatMap(heard -> heard.usage.stream())
+                .toList();
+    }
+}

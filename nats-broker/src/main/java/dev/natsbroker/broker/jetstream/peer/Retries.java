@@ -1,0 +1,70 @@
+package dev.natsbroker.broker.jetstream.peer;
+
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Repeats what fails while the cluster is changing. Used on the owner's thread, where all futures complete.
+ *
+ * @param pace the time between attempts
+ * @param owner runs the attempts
+ */
+public record Retries(ClusterClock pace, Executor owner) {
+
+    private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final int PAUSE_SHARE = 8;
+
+    /** The result of the first attempt that succeeds, or the last failure when patience ends. */
+    public <T> CompletableFuture<T> repeat(Duration patience, Supplier<CompletableFuture<T>> attempt) {
+        return repeat(patience, attempt, pace.nanoTime());
+    }
+
+    private <T> CompletableFuture<T> repeat(Duration patience, Supplier<CompletableFuture<T>> attempt, long begin) {
+        return guarded(attempt)
+                .whenCompleteAsync((result, failure) -> {}, owner)
+                .exceptionallyCompose(failure -> {
+                    if (pace.hasPassed(patience, begin)) {
+                        return CompletableFuture.failedFuture(failure);
+                    }
+                    long pause = Math.max(PAUSE_NANOS_MIN, (pace.nanoTime() - begin) / PAUSE_SHARE);
+                    return pace.pause(Duration.ofNanos(pause), owner)
+                            .thenCompose(over -> repeat(patience, attempt, begin));
+                });
+    }
+
+    /** Whether {@code condition} has come true before patience ended. */
+    public CompletableFuture<Boolean> await(Duration patience, BooleanSupplier condition) {
+        return repeat(
+                        patience,
+                        () -> condition.getAsBoolean()
+                                ? CompletableFuture.completedFuture(true)
+                                : Retries.<Boolean>unavailable())
+                .exceptionally(failure -> false);
+    }
+
+    /** Fails with the error that asks a client to try again. */
+    public static <T> CompletableFuture<T> unavailable() {
+        return CompletableFuture.failedFuture(JetStreamError.CLUSTER_NOT_AVAILABLE.toException());
+    }
+
+    /** Begins work; what it throws fails the future. */
+    public static <T> CompletableFuture<T> guarded(Supplier<CompletableFuture<T>> work) {
+        try {
+            return work.get();
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** What a future has failed with, without the wrappers of its stages. */
+    public static Throwable causeOf(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return failure instanceof CompletionException && cause != null ? causeOf(cause) : failure;
+    }
+}

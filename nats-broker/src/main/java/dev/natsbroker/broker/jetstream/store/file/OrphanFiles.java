@@ -1,0 +1,108 @@
+package dev.natsbroker.broker.jetstream.store.file;
+
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.jetstream.store.file.CheckpointFile.SegmentEntry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Removes the files of a stream that do not count any more when it is opened. Used by one thread, once. */
+final class OrphanFiles {
+    private final StreamCore core;
+    private final Disk disk;
+    private final SegmentSuffix rest;
+    private final FoundFiles found;
+
+    OrphanFiles(StreamCore core, SegmentSuffix rest, FoundFiles found) {
+        this.core = core;
+        this.disk = core.context.disk();
+        this.rest = rest;
+        this.found = found;
+    }
+
+    /** Removes what was not written to its end. */
+    void removeUnfinished() throws IOException {
+        removeUnfinished(found.own());
+        removeUnfinished(found.messages());
+        removeUnfinished(found.consumers());
+        rest.removeIfNeedless(found.messages());
+    }
+
+    private void removeUnfinished(List<Path> files) throws IOException {
+        for (Path path : files) {
+            if (FileFrame.isTemporary(path)) {
+                disk.delete(path);
+            }
+        }
+    }
+
+    /** Removes segments and indexes that the checkpoint does not name: replaced ones, and new ones that the journal holds as well. */
+    void removeUnnamed(CheckpointFile checkpoint) throws IOException {
+        Set<Path> named = new HashSet<>();
+        for (SegmentEntry segment : checkpoint.segments()) {
+            named.add(core.files.segment(segment.first(), segment.generation()));
+            named.add(core.files.index(segment.first(), segment.generation()));
+        }
+        for (Path path : found.messages()) {
+            if (named.contains(path)) {
+                continue;
+            }
+            if (StreamFiles.indexName(path) != null) {
+                disk.delete(path);
+            } else if (StreamFiles.segmentName(path) != null) {
+                removeIfOurs(path);
+            }
+        }
+    }
+
+    /**
+     * Without a checkpoint file: takes back what the segments hold beyond a known end. A leader writes there what may never be committed.
+     *
+     * @param end null if it is unknown; no segment is used then
+     */
+    void cutAfter(Inventory.@Nullable Extent end) throws IOException {
+        for (Path path : found.messages()) {
+            StreamFiles.SegmentName name = StreamFiles.segmentName(path);
+            if (name != null && end == null) {
+                FileFrame.putAside(disk, path);
+            } else if (name != null && end != null) {
+                cut(path, name, end);
+            }
+        }
+        disk.syncDirectory(core.files.messages());
+    }
+
+    private void cut(Path path, StreamFiles.SegmentName name, Inventory.Extent end) throws IOException {
+        if (name.first() > end.segment() || name.first() == end.segment() && name.generation() > end.generation()) {
+            disk.delete(path);
+        } else if (name.first() == end.segment() && name.generation() == end.generation()) {
+            try (DiskFile file = disk.open(path)) {
+                file.truncate(Math.min(file.size(), end.length()));
+                file.force();
+            }
+        }
+    }
+
+    private void removeIfOurs(Path path) throws IOException {
+        SegmentHeader header;
+        boolean isBlank;
+        try (DiskFile file = disk.openExisting(path)) {
+            header = SegmentHeader.read(file, path);
+            isBlank = header == null && SegmentHeader.isBlank(file);
+        }
+        if (header != null && !core.owns(header.asset())) {
+            core.damage.report(path + " belongs to stream number " + header.asset() + ": left as it is");
+        } else if (!rest.keep(path)) {
+            if (header != null || isBlank) {
+                disk.delete(path);
+            } else {
+                FileFrame.putAside(disk, path);
+                core.damage.mended(path + " is damaged and needless: kept under the ending .damaged");
+            }
+        }
+    }
+}

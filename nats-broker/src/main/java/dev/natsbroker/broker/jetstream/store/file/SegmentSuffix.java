@@ -1,0 +1,83 @@
+package dev.natsbroker.broker.jetstream.store.file;
+
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a stream's segments hold beyond its checkpoint. The journal has that as well, so that it is thrown away; only if the journal is damaged
+ * it is put aside, in files {@code FIRST.rest}, and the records that the journal lacks are taken from there. Used by the thread that recovers.
+ */
+final class SegmentSuffix {
+    private final StreamCore core;
+    private final Disk disk;
+    private final boolean wanted;
+
+    /** @param wanted whether the journal is damaged */
+    SegmentSuffix(StreamCore core, boolean wanted) {
+        this.core = core;
+        this.disk = core.context.disk();
+        this.wanted = wanted;
+    }
+
+    /** Removes what a recovery has left that was cut short, unless the journal is still damaged. */
+    void removeIfNeedless(List<Path> messageFiles) throws IOException {
+        for (Path path : messageFiles) {
+            if (!wanted && StreamFiles.isRest(path)) {
+                disk.delete(path);
+            }
+        }
+    }
+
+    /** Puts a segment aside that no checkpoint names; false if it is not needed. */
+    boolean keep(Path segment) throws IOException {
+        StreamFiles.SegmentName name = StreamFiles.segmentName(segment);
+        if (!wanted || name == null || name.generation() > 0) {
+            return false;
+        }
+        Path aside = core.files.rest(name.first());
+        if (disk.exists(aside)) {
+            disk.delete(segment); // made by a recovery that was cut short, out of that
+        } else {
+            disk.move(segment, aside);
+        }
+        return true;
+    }
+
+    /** Puts aside what the newest segment holds after {@code from}, where its next message is {@code first}. */
+    void keepEnd(DiskFile segment, int from, long first) throws IOException {
+        Path aside = core.files.rest(first);
+        if (!wanted || disk.exists(aside)) {
+            return;
+        }
+        int length = Math.toIntExact(segment.size() - from);
+        ByteBuffer bytes = ByteBuffer.allocate(SegmentHeader.SIZE + length);
+        new SegmentHeader(core.asset, first, 0, 0).put(bytes.array(), 0);
+        segment.read(bytes.position(SegmentHeader.SIZE), from);
+        FileFrame.replace(disk, aside, bytes.array());
+    }
+
+    /** The files, oldest first. */
+    List<Path> files() throws IOException {
+        List<Path> files = new ArrayList<>();
+        for (Path path : disk.list(core.files.messages())) {
+            if (StreamFiles.isRest(path)) {
+                files.add(path);
+            }
+        }
+        return files;
+    }
+
+    /** Shows the intact records of all files, each in its order; nothing if the journal is whole. */
+    void forEach(SegmentScan.Visitor visitor) throws IOException {
+        if (wanted) {
+            for (Path path : files()) {
+                SegmentScan.read(disk, path, Integer.MAX_VALUE).forEach(visitor, false);
+            }
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package dev.natsbroker.broker.jetstream.stream.origin;
+
+import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
+import dev.natsbroker.broker.jetstream.store.StreamStore;
+import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
+import dev.natsbroker.broker.jetstream.stream.core.StreamNote;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps how far the sources of a work queue or an interest stream have come: its messages, whose headers tell that in other streams, leave when
+ * they are acknowledged. A place is logged after the messages that it stands for, as a line in the form of such a header. Owned by the lane.
+ */
+final class SourcePositions {
+    /** All places are logged together, so that more than these are not logged with each batch of messages. */
+    private static final int FEW = 32;
+
+    private static final long DELAY_OF_MANY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final StreamContext stream;
+    private final Collection<SourceLink> links;
+    private final Runnable saving = this::saveIfDue;
+    private boolean isDue;
+
+    /** @param links a view of the stream's sources */
+    SourcePositions(StreamContext stream, Collection<SourceLink> links) {
+        this.stream = stream;
+        this.links = links;
+    }
+
+    private boolean areKept() {
+        return stream.config().retention() != RetentionPolicy.LIMITS;
+    }
+
+    /** Gives new links the places that were kept for them. */
+    void restore(List<SourceLink> added) {
+        if (!areKept()) {
+            return;
+        }
+        Map<String, SourceHeader> kept = new HashMap<>();
+        for (String line : StreamNote.of(stream.store()).sources().lines().toList()) {
+            SourceHeader place = SourceHeader.parse(line);
+            if (place != null) {
+                kept.put(place.index(), place);
+            }
+        }
+        added.forEach(link -> link.restore(kept.get(link.index())));
+    }
+
+    /** A link has come further. */
+    void moved() {
+        if (isDue || !areKept()) {
+            return;
+        }
+        isDue = true;
+        if (links.size() <= FEW) {
+            stream.services().lane().execute(saving);
+        } else {
+            stream.services().lane().timers().after(DELAY_OF_MANY_NANOS, saving);
+        }
+    }
+
+    void saveIfDue() {
+        if (isDue) {
+            save();
+        }
+    }
+
+    /** Logs the places, if they have changed. */
+    void save() {
+        isDue = false;
+        StreamStore store = stream.store();
+        String places = areKept()
+                ? links.stream()
+                        .map(SourceLink::place)
+                        .flatMap(Optional::stream)
+                        .collect(Collectors.joining("\n"))
+                : "";
+        StreamNote before = StreamNote.of(store);
+        if (!places.equals(before.sources()) && !store.hasFailed()) {
+            before.withSources(places).saveIn(store);
+        }
+    }
+}

@@ -1,0 +1,334 @@
+package dev.natsbroker.broker.jwt;
+
+import dev.natsbroker.broker.auth.NKey;
+import dev.natsbroker.broker.config.ResolverLimits;
+import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.ServerLog;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks up accounts that the server does not know yet, when somebody wants to log in to them, with those from which they import. What was found
+ * stays known. Thread-safe.
+ */
+public final class AccountResolver {
+    /** Anybody can ask for an account that does not exist. */
+    private static final int SEARCHES_MAX = 1000;
+
+    private static final int ACCOUNTS_OF_A_SEARCH_MAX = 100;
+
+    /** How found accounts are put in force. */
+    private record Renewal(Executor worker, Runnable renew, Supplier<TokenAuthenticator> inForce) {}
+
+    private final AccountSource source;
+    private final @Nullable AccountCache cache;
+    private final ServerLog log;
+    private final Map<String, String> found = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<TokenAuthenticator>> searches = new ConcurrentHashMap<>();
+    private volatile boolean isOpen;
+    private volatile @Nullable Renewal renewal;
+    private volatile @Nullable StoredAccounts folder;
+
+    private AccountResolver(AccountSource source, @Nullable AccountCache cache, ServerLog log) {
+        this.cache = cache;
+        this.source = source;
+        this.log = log;
+    }
+
+    /**
+     * Asks a web server.
+     *
+     * @param url where it has the tokens of accounts
+     * @param http knows the TLS to use
+     * @param patience how long it may take for one
+     */
+    public static AccountResolver atUrl(URI url, HttpClient.Builder http, Duration patience, ServerLog log) {
+        return new AccountResolver(new AccountUrl(url, http, patience), null, log);
+    }
+
+    /** Asks nobody: it only keeps the newer tokens of preloaded accounts, until a reload. */
+    public static AccountResolver inMemory(ServerLog log) {
+        return new AccountResolver(new NoAccountSource(), null, log);
+    }
+
+    /** Asks other servers. */
+    public static AccountResolver amongServers(ScatterGather surveys, Duration patience, ServerLog log) {
+        return new AccountResolver(new ServerLookup(surveys, patience), null, log);
+    }
+
+    /** Asks other servers, and again for accounts that are beyond the limits. */
+    public static AccountResolver asCache(
+            ScatterGather surveys, Duration patience, ResolverLimits limits, BrokerClock clock, ServerLog log) {
+        return new AccountResolver(new ServerLookup(surveys, patience), new AccountCache(limits, clock), log);
+    }
+
+    /** What is found goes into a folder from now on, as far as that takes it, and not into memory. */
+    public void keepIn(StoredAccounts accounts) {
+        folder = accounts;
+    }
+
+    /**
+     * Begins to look up accounts.
+     *
+     * @param worker runs {@code renew}
+     * @param renew has the server read its accounts again
+     * @param inForce what decides about logins now
+     */
+    public void connect(Executor worker, Runnable renew, Supplier<TokenAuthenticator> inForce) {
+        renewal = new Renewal(worker, renew, inForce);
+    }
+
+    /** The tokens that were found, by the public keys of their accounts. */
+    Map<String, String> found() {
+        return found;
+    }
+
+    /** Whether an account that was found is within the limits of the cache, if there is one. */
+    boolean isCached(String account) {
+        return cache == null || cache.has(account);
+    }
+
+    private void addToCache(String account) {
+        if (cache != null) {
+            cache.add(account);
+        }
+    }
+
+    /** A user has logged in: asks for the account again if it has left the cache. The user does not wait, since nobody may answer. */
+    void noteLogin(TrustedAccount account) {
+        Renewal ready = renewal;
+        if (ready != null && cache != null && found.containsKey(account.key()) && !cache.use(account.key())) {
+            source.findOther(account.key(), account.text())
+                    .thenAcceptAsync(text -> takeIfNewer(account.key(), text, ready), ready.worker());
+        }
+    }
+
+    /** A server that lags behind must not take a revocation back. */
+    private void takeIfNewer(String account, String text, Renewal ready) {
+        Token offered = usable(account, text, ready.inForce().get().mode());
+        String before = found.get(account);
+        if (offered == null
+                || before == null
+                || offered.issuedAt()
+                        <= Token.readAgain(before, Token.Kind.ACCOUNT).issuedAt()
+                || !found.replace(account, before, text)) {
+            return;
+        }
+        try {
+            ready.renew().run();
+        } catch (IllegalArgumentException e) {
+            found.replace(account, text, before);
+            log.warn("The server cannot work with the newer JWT of account " + account + ": " + e.getMessage());
+        }
+    }
+
+    /**
+     * Makes sure that somebody answers, and finds the system account. Does nothing when called again.
+     *
+     * @throws IllegalArgumentException if nobody answers
+     */
+    void open(@Nullable String systemAccount) {
+        if (isOpen) {
+            return;
+        }
+        try {
+            source.open(systemAccount).join();
+            if (systemAccount != null && NKey.isPublicKey(NKey.Type.ACCOUNT, systemAccount)) {
+                String token = source.find(systemAccount).join();
+                if (!token.isEmpty()) {
+                    found.put(systemAccount, token);
+                }
+            }
+        } catch (CompletionException e) {
+            throw new IllegalArgumentException("could not fetch <\"" + source + "\">: " + reason(e), e);
+        }
+        isOpen = true;
+    }
+
+    private static String reason(Throwable failure) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
+    }
+
+    /** Looks up an account that nobody has logged in to here, unless it is known. */
+    public void find(String account) {
+        Renewal ready = renewal;
+        if (ready != null && !ready.inForce().get().knowsAccount(account)) {
+            find(account, ready.inForce().get());
+        }
+    }
+
+    /** Looks up an account; returns what decides then, which is {@code asking} if there is no such account. Never fails. */
+    CompletionStage<TokenAuthenticator> find(String account, TokenAuthenticator asking) {
+        Renewal ready = renewal;
+        if (ready == null || searches.size() >= SEARCHES_MAX || !NKey.isPublicKey(NKey.Type.ACCOUNT, account)) {
+            return CompletableFuture.completedFuture(asking);
+        }
+        CompletableFuture<TokenAuthenticator> search = new CompletableFuture<>();
+        CompletableFuture<TokenAuthenticator> running = searches.putIfAbsent(account, search);
+        if (running != null) {
+            return running;
+        }
+        collect(Set.of(account), new HashMap<>(), asking.mode())
+                .whenComplete((tokens, failure) -> {
+                    if (failure == null && folder == null) {
+                        found.putAll(tokens);
+                        tokens.keySet().forEach(this::addToCache);
+                    }
+                })
+                .whenCompleteAsync(
+                        (tokens, failure) -> {
+                            TokenAuthenticator next = asking;
+                            if (failure != null) {
+                                log.warn("Account " + account + " could not be fetched from " + source + ": "
+                                        + reason(failure));
+                            } else if (tokens.containsKey(account)) {
+                                next = putInForce(account, tokens, ready, asking);
+                            }
+                            searches.remove(account);
+                            search.complete(next);
+                        },
+                        ready.worker());
+        return search;
+    }
+
+    /** Takes a newer token of an account that is known; returns whether it is. */
+    boolean update(String account, String token) {
+        Renewal ready = renewal;
+        if (ready == null || !found.containsKey(account) && !isInForce(account, ready)) {
+            return false;
+        }
+        String before = found.put(account, token);
+        try {
+            ready.renew().run();
+            addToCache(account);
+            return true;
+        } catch (IllegalArgumentException e) {
+            found.compute(account, (key, refused) -> before); // the server cannot work with the new one
+            throw e;
+        }
+    }
+
+    private static boolean isInForce(String account, Renewal ready) {
+        return ready.inForce().get().mode().accounts().containsKey(account);
+    }
+
+    /** Forgets accounts: their users have to leave, and the next login looks them up again. */
+    void forget(List<String> accounts) {
+        Renewal ready = renewal;
+        if (ready != null && found.keySet().removeAll(accounts)) {
+            ready.renew().run();
+        }
+    }
+
+    /** After a start many accounts are found at the same time: whoever comes first puts all in force. */
+    private TokenAuthenticator putInForce(
+            String account, Map<String, String> tokens, Renewal ready, TokenAuthenticator asking) {
+        Set<String> accounts = tokens.keySet();
+        StoredAccounts kept = folder;
+        try {
+            if (kept != null) {
+                kept.merge(tokens.values(), asking.mode().trusted());
+            } else if (!ready.inForce().get().knowsAccount(account)) {
+                ready.renew().run();
+            }
+            return ready.inForce().get();
+        } catch (RuntimeException e) { // whatever it is, clients wait for an answer
+            found.keySet().removeAll(accounts);
+            log.warn("The server cannot work with the accounts " + accounts + ": " + e.getMessage());
+            return asking;
+        }
+    }
+
+    /** Adds the tokens of accounts, and of those from which they import, to {@code tokens}. */
+    private CompletableFuture<Map<String, String>> collect(
+            Set<String> accounts, Map<String, String> tokens, OperatorMode mode) {
+        Map<String, CompletableFuture<String>> answers = new HashMap<>();
+        accounts.forEach(account -> answers.put(account, source.findOther(account, mode.tokenOf(account))));
+        return CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
+                .thenCompose(all -> {
+                    Set<String> exporters = new HashSet<>();
+                    answers.forEach((account, answer) -> {
+                        Token token = usable(account, answer.join(), mode);
+                        if (token != null) {
+                            tokens.put(account, answer.join());
+                            token.nats()
+                                    .path("imports")
+                                    .forEach(each ->
+                                            exporters.add(each.path("account").asString("")));
+                        }
+                    });
+                    exporters.removeIf(account -> tokens.containsKey(account)
+                            || accounts.contains(account)
+                            || mode.accounts().containsKey(account)
+                            || !NKey.isPublicKey(NKey.Type.ACCOUNT, account));
+                    return exporters.isEmpty() || tokens.size() + exporters.size() > ACCOUNTS_OF_A_SEARCH_MAX
+                            ? CompletableFuture.completedFuture(tokens)
+                            : collect(exporters, tokens, mode);
+                });
+    }
+
+    private @Nullable Token usable(String account, String text, OperatorMode mode) {
+        if (text.isEmpty()) {
+            return null;
+        }
+        try {
+            Token token = Token.read(text, Token.Kind.ACCOUNT);
+            if (token.subject().equals(account) && mode.trusted().contains(token.issuer())) {
+                return token;
+            }
+            log.warn("The JWT from " + source + " for account " + account
+                    + " is not about this account, or no trusted operator has signed it");
+        } catch (InvalidTokenException e) {
+            log.warn("The JWT from " + source + " for account " + account + " cannot be used: " + e.getMessage());
+        }
+        return null;
+    }
+
+    /**
+     * Looks up all accounts again that were found before, one after the other: what has changed since comes in force, and users of accounts that
+     * are gone have to leave.
+     */
+    public void findAgain(OperatorMode mode) {
+        Renewal ready = renewal;
+        if (ready == null || found.isEmpty() || !source.hasAll()) {
+            return;
+        }
+        CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+        for (String account : found.keySet()) {
+            last = last.thenCompose(done -> source.find(account)).thenAccept(token -> {
+                if (token.isEmpty()) {
+                    found.remove(account);
+                } else if (usable(account, token, mode) != null) {
+                    found.put(account, token);
+                }
+            });
+        }
+        last.whenCompleteAsync(
+                (done, failure) -> {
+                    if (failure != null) {
+                        log.warn("Not all accounts could be fetched again from " + source + ": " + reason(failure));
+                    }
+                    try {
+                        ready.renew().run();
+                    } catch (IllegalArgumentException e) {
+                        log.warn("The accounts that were fetched again cannot be used: " + e.getMessage());
+                    }
+                },
+                ready.worker());
+    }
+}

@@ -1,0 +1,198 @@
+package dev.natsbroker.broker.jwt;
+
+import dev.natsbroker.broker.config.ResolverOptions;
+import dev.natsbroker.broker.disk.Disk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The accounts that operators send to the running server, and take away: a folder keeps them. Thread-safe: logins add accounts, too. */
+public final class StoredAccounts implements AccountRegistry {
+    private final AccountFolder folder;
+    private final Supplier<Map<String, String>> preloaded;
+    private final Runnable onChange;
+    private final long limit;
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private interface FolderWork<T> {
+        T run() throws IOException;
+    }
+
+    /**
+     * @param limit how many accounts there may be, with the preloaded ones; 0 for any number
+     * @param preloaded the tokens of {@code resolver_preload}, over which those of the folder win
+     * @param onChange puts the accounts in force that the folder holds
+     */
+    public StoredAccounts(
+            Disk disk,
+            ResolverOptions options,
+            long limit,
+            Supplier<Map<String, String>> preloaded,
+            Runnable onChange) {
+        this.preloaded = preloaded;
+        this.folder = new AccountFolder(disk, options);
+        this.onChange = onChange;
+        this.limit = limit;
+    }
+
+    /** What {@code nsc push} and {@code nsc pull} ask for. */
+    @Override
+    public List<String> requests() {
+        return List.of(
+                "CLAIMS.UPDATE",
+                "CLAIMS.LIST",
+                "CLAIMS.DELETE",
+                "CLAIMS.PACK",
+                "ACCOUNT.*.CLAIMS.UPDATE",
+                "ACCOUNT.*.CLAIMS.LOOKUP");
+    }
+
+    @Override
+    public SortedMap<String, String> all() {
+        SortedMap<String, String> all = new TreeMap<>(preloaded.get());
+        all.putAll(locked(folder::all));
+        return all;
+    }
+
+    /** Reads one file only: anybody can cause this by a login. */
+    @Override
+    public String tokenOf(String account) {
+        return locked(() -> {
+            String kept = folder.tokenOf(account);
+            return kept == null ? preloaded.get().getOrDefault(account, "") : kept;
+        });
+    }
+
+    @Override
+    public Update update(@Nullable String account, String text) {
+        String key = Token.readAccount(account, text).subject();
+        if (locked(() -> save(Map.of(key, text.strip()))) == 0) {
+            throw new IllegalArgumentException("jwt store is full");
+        }
+        return new Update(key, "jwt updated");
+    }
+
+    @Override
+    public void delete(List<String> accounts) {
+        String refusal = folder.refusesDeletion();
+        if (refusal != null) {
+            throw new IllegalArgumentException(refusal);
+        }
+        locked(() -> {
+            Map<String, @Nullable String> before = new HashMap<>();
+            for (String account : Set.copyOf(accounts)) {
+                before.put(account, folder.tokenOf(account));
+                folder.delete(account);
+            }
+            putInForce(before);
+            return before.size();
+        });
+    }
+
+    /**
+     * Takes those tokens of another server that a trusted operator has signed later than what this one has, or has deleted.
+     *
+     * @return how many it has taken
+     * @throws IllegalArgumentException if the server cannot work with them, or the limit has left some out
+     */
+    public int merge(Collection<String> offered, List<String> trusted) {
+        return locked(() -> {
+            Map<String, String> newer = new TreeMap<>();
+            for (String text : offered) {
+                Token token = isKept(text) ? null : readOrNull(text);
+                if (token != null
+                        && trusted.contains(token.issuer())
+                        && isNewer(token, newer.getOrDefault(token.subject(), tokenOf(token.subject())))) {
+                    newer.put(token.subject(), text);
+                }
+            }
+            if (!newer.isEmpty() && save(newer) < newer.size()) {
+                throw new IllegalArgumentException("jwt store is full: raise the resolver's limit of " + limit);
+            }
+            return newer.size();
+        });
+    }
+
+    /** Most of what other servers offer is here already, and can be passed over without a check of its signature. */
+    private boolean isKept(String text) {
+        try {
+            return text.equals(tokenOf(Token.readAgain(text, Token.Kind.ACCOUNT).subject()));
+        } catch (InvalidTokenException e) {
+            return false;
+        }
+    }
+
+    /** Puts those tokens in force for which there is room; returns their number. */
+    private int save(Map<String, String> tokens) throws IOException {
+        Set<String> counted = new HashSet<>();
+        if (limit > 0) {
+            counted.addAll(folder.accounts());
+            counted.addAll(preloaded.get().keySet());
+        }
+        Map<String, @Nullable String> before = new HashMap<>();
+        for (Map.Entry<String, String> token : tokens.entrySet()) {
+            String account = token.getKey();
+            if (limit == 0 || counted.size() < limit || counted.contains(account)) {
+                counted.add(account);
+                before.put(account, folder.tokenOf(account));
+                folder.save(account, token.getValue());
+            }
+        }
+        if (!before.isEmpty()) {
+            putInForce(before);
+        }
+        return before.size();
+    }
+
+    private <T> T locked(FolderWork<T> work) {
+        lock.lock();
+        try {
+            return work.run();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private boolean isNewer(Token offered, String present) throws IOException {
+        String last = present.isEmpty() ? folder.deleted(offered.subject()) : present;
+        Token own = last == null ? null : readOrNull(last);
+        return own == null || offered.issuedAt() > own.issuedAt();
+    }
+
+    private static @Nullable Token readOrNull(String text) {
+        try {
+            return Token.readAccount(null, text);
+        } catch (IllegalArgumentException e) {
+            return null; // one damaged file must not keep the other accounts back
+        }
+    }
+
+    /** Takes a change back that the server cannot work with: its next start would fail. */
+    private void putInForce(Map<String, @Nullable String> before) throws IOException {
+        try {
+            onChange.run();
+        } catch (IllegalArgumentException e) {
+            for (String account : before.keySet()) {
+                String token = before.get(account);
+                if (token == null) {
+                    folder.delete(account);
+                } else {
+                    folder.save(account, token);
+                }
+            }
+            throw e;
+        }
+    }
+}

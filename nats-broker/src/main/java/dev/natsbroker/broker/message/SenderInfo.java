@@ -1,0 +1,45 @@
+package dev.natsbroker.broker.message;
+
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sender of a message as advisories show it.
+ *
+ * @param start when it connected
+ * @param host its address
+ * @param id its connection id
+ * @param type how it is connected, {@code nats} or {@code websocket}; {@link #LEAF_NODE} if it is no client
+ * @param account its account
+ * @param user its user name, if it has one
+ * @param name the name that it gave itself
+ * @param language the language of its client library
+ * @param version the version of its client library
+ * @param roundTripNanos the last measured round trip, 0 if none
+ * @param signed what its token says; null outside of operator mode
+ */
+public record SenderInfo(
+        Instant start,
+        String host,
+        long id,
+        String type,
+        String account,
+        @Nullable String user,
+        @Nullable String name,
+        @Nullable String language,
+        @Nullable String version,
+        long roundTripNanos,
+        @Nullable SignedUser signed) {
+    /** The type of a leaf node: none. */
+    public static final String LEAF_NODE = "";
+
+    /** The same after another measurement of the round trip. */
+    public SenderInfo withRoundTrip(long nanos) {
+        return new SenderInfo(start, host, id, type, account, user, name, language, version, nanos, signed);
+    }
+
+    /** The account's name for people. */
+    public String accountName() {
+        return signed == null ? account : signed.accountName();
+    }
+}

@@ -1,0 +1,26 @@
+package dev.natsbroker.broker.monitoring;
+
+import dev.natsbroker.broker.config.BrokerOptions;
+import org.jspecify.annotations.Nullable;
+
+/** The cluster that a server names to clients and operators, whose tools file everything under it. */
+public final class ReportedCluster {
+    private ReportedCluster() {}
+
+    /** The name of its cluster or gateway. A leaf node that belongs to neither is a cluster by itself; any other server has null. */
+    public static @Nullable String of(BrokerView view) {
+        ServersView servers = view.servers();
+        String ofRoutes = servers == null ? null : servers.clusterName();
+        if (ofRoutes != null) {
+            return ofRoutes;
+        }
+        BrokerOptions options = view.options();
+        if (options.gateway().enabled()) {
+            return options.gateway().name();
+        }
+        if (options.cluster().name() != null) {
+            return options.cluster().name();
+        }
+        return options.leafNodes().remotes().isEmpty() ? null : view.serverName();
+    }
+}

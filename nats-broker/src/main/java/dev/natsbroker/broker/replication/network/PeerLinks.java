@@ -1,0 +1,62 @@
+package dev.natsbroker.broker.replication.network;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import dev.natsbroker.broker.account.Interest;
+import dev.natsbroker.broker.link.LinkedSink;
+import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.link.OutboundLink;
+import dev.natsbroker.broker.message.Subscription;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** The links that lead to the servers of an address. Owned by the loop that empties the address's outbox. */
+final class PeerLinks {
+    private final Interest interest;
+    private final byte[] filter;
+    private final byte[] anySubject;
+    private final List<OutboundLink> links = new ArrayList<>();
+    private int seenChanges;
+
+    PeerLinks(Interest interest, String address) {
+        this.interest = interest;
+        this.filter = filterOf(address);
+        this.anySubject = (address + "any").getBytes(US_ASCII);
+        this.seenChanges = interest.changes() - 1;
+    }
+
+    /** What the servers of an address subscribe to. */
+    static byte[] filterOf(String address) {
+        return (address + "*").getBytes(US_ASCII);
+    }
+
+    /** The loop of the only link: from there a message needs no hand-over, and the room is known exactly. */
+    LoopContext loopOr(LoopContext other) {
+        return links().size() == 1 ? links.get(0).loop() : other;
+    }
+
+    /** The room on the best link, so that one server that hangs holds up no broadcast. Without a link everything may be lost at once. */
+    long roomBytes() {
+        long room = links().isEmpty() ? Long.MAX_VALUE : 0;
+        for (OutboundLink link : links) {
+            room = Math.max(room, link.roomBytes());
+        }
+        return room;
+    }
+
+    private List<OutboundLink> links() {
+        if (seenChanges != interest.changes()) {
+            seenChanges = interest.changes();
+            links.clear();
+            var matches = interest.match(anySubject, 0, anySubject.length);
+            for (int i = 0; i < matches.plainCount(); i++) {
+                Subscription match = matches.plain(i);
+                if (match.sink() instanceof LinkedSink sink && Arrays.equals(match.subject(), filter)) {
+                    links.add(sink.link());
+                }
+            }
+        }
+        return links;
+    }
+}

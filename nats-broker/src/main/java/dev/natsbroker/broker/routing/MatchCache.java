@@ -1,0 +1,135 @@
+package dev.natsbroker.broker.routing;
+
+import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.account.Interest;
+import dev.natsbroker.broker.account.PrefixedSubjects;
+import dev.natsbroker.broker.subject.Subjects;
+import java.util.IntSummaryStatistics;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Subject bytes to receivers, for one account and one publishing thread, which owns it.
+ *
+ * <p>A table without chains: two subjects that fall on the same place take turns. It grows while that happens often, up to a
+ * bound, so that an account with few subjects costs little.
+ */
+public final class MatchCache {
+    private static final int FIRST_CAPACITY = 64;
+    private static final int CAPACITY_MAX = 1 << 16;
+
+    private static final PrefixedSubjects[] PREFIXED = PrefixedSubjects.values();
+
+    private final Account account;
+    private final Interest interest;
+    private @Nullable Receivers[] table = new @Nullable Receivers[FIRST_CAPACITY];
+    /** The route of the last message: publishers often stay with one subject, which then need not be hashed. */
+    private @Nullable Receivers last;
+
+    private int lastChange;
+    private int displaced;
+    private long hits;
+    private long misses;
+
+    MatchCache(Account account) {
+        this.account = account;
+        this.interest = account.interest();
+    }
+
+    /** The account whose receivers are cached. */
+    public Account account() {
+        return account;
+    }
+
+    Receivers find(byte[] bytes, int offset, int length) {
+        Receivers latest = last;
+        if (latest != null && lastChange == interest.changes() && latest.isFor(bytes, offset, length)) {
+            hits++;
+            return latest;
+        }
+        int change = interest.changes();
+        Receivers found = findInTable(bytes, offset, length);
+        last = found;
+        lastChange = change;
+        return found;
+    }
+
+    private Receivers findInTable(byte[] bytes, int offset, int length) {
+        int key = keyLength(bytes, offset, length);
+        boolean prefix = key < length;
+        int hash = Subjects.hash(bytes, offset, key);
+        int literal = interest.literalGeneration(hash);
+        int wildcard = interest.wildcardGeneration();
+        int slot = slot(hash);
+        Receivers cached = table[slot];
+        if (cached != null
+                && cached.hash() == hash
+                && cached.isPrefix() == prefix
+                && cached.isFor(bytes, offset, length)) {
+            if (cached.isCurrent(literal, wildcard)) {
+                hits++;
+                return cached;
+            }
+        } else if (cached != null) {
+            growIfCrowded();
+            slot = slot(hash);
+        }
+        misses++;
+        // The generations were read before the match: a change in between makes the route outdated, never wrong for
+        // long.
+        Receivers found =
+                new Receivers(bytes, offset, key, prefix, hash, literal, wildcard, interest.match(bytes, offset, length));
+        table[slot] = found;
+        return found;
+    }
+
+    /**
+     * How many bytes of the subject decide about its receivers: all of them, but for {@link PrefixedSubjects}, which would never be
+     * found in the cache otherwise.
+     */
+    private int keyLength(byte[] bytes, int offset, int length) {
+        if (bytes[offset] == '$' || (bytes[offset] == '_' && length > 1 && bytes[offset + 1] == 'R')) {
+            for (PrefixedSubjects family : PREFIXED) {
+                int key = family.keyLength(bytes, offset, length);
+                if (key > 0) {
+                    return interest.areAlike(family) ? key : length;
+                }
+            }
+        }
+        return length;
+    }
+
+    /** The low bits choose the generation's stripe; the place in the table comes from the high ones too. */
+    private int slot(int hash) {
+        return (hash ^ (hash >>> 15)) & (table.length - 1);
+    }
+
+    private void growIfCrowded() {
+        displaced++;
+        if (displaced > table.length / 2 && table.length < CAPACITY_MAX) {
+            table = new @Nullable Receivers[table.length * 4];
+            displaced = 0;
+        }
+    }
+
+    /** The numbers of receivers of the subjects that are cached and still valid. */
+    public IntSummaryStatistics fanouts() {
+        IntSummaryStatistics fanouts = new IntSummaryStatistics();
+        for (Receivers route : table) {
+            if (route != null
+                    && route.isCurrent(interest.literalGeneration(route.hash()), interest.wildcardGeneration())) {
+                fanouts.accept(route.matches().plainCount() + route.matches().groupCount());
+            }
+        }
+        return fanouts;
+    }
+
+    /** How many subjects were found here. */
+    public long hits() {
+        return hits;
+    }
+
+    /** How many subjects had to be asked for. */
+    public long misses() {
+        return misses;
+    }
+}

@@ -1,0 +1,120 @@
+package dev.natsbroker.broker.routing;
+
+import dev.natsbroker.broker.account.ShadowLink;
+import dev.natsbroker.broker.account.ShadowSink;
+import dev.natsbroker.broker.message.LinkSink;
+import dev.natsbroker.broker.message.MessageSink;
+import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.subject.Matches;
+import dev.natsbroker.broker.subject.Subjects;
+import java.util.Arrays;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The receivers of one subject as found at two generations of an account's interest. Immutable; owned by the cache of one thread.
+ *
+ * <p>A route may also stand for all subjects that start with the same bytes: see {@link MatchCache#keyLength}.
+ */
+final class Receivers {
+    private final int hash;
+    private final int literalGeneration;
+    private final int wildcardGeneration;
+    private final boolean prefix;
+    private final byte[] key;
+    private final Matches<Subscription> matches;
+    private final boolean local;
+    private final boolean imported;
+    private final @Nullable LinkSink onlyLink;
+    private final @Nullable AccountBridge onlyBridge;
+
+    Receivers(
+            byte[] bytes,
+            int offset,
+            int length,
+            boolean prefix,
+            int hash,
+            int literalGeneration,
+            int wildcardGeneration,
+            Matches<Subscription> matches) {
+        this.hash = hash;
+        this.literalGeneration = literalGeneration;
+        this.wildcardGeneration = wildcardGeneration;
+        this.prefix = prefix;
+        this.key = Arrays.copyOfRange(bytes, offset, offset + length);
+        this.matches = matches;
+        this.local = all(matches, Subscription::isOfReceiver);
+        this.imported = !all(matches, subscription -> !isOfImporter(subscription.sink()));
+        MessageSink only = matches.plainCount() == 1 && matches.groupCount() == 0
+                ? matches.plain(0).sink()
+                : null;
+        this.onlyLink = only instanceof LinkSink link ? link : null;
+        this.onlyBridge = only instanceof AccountBridge bridge ? bridge : null;
+    }
+
+    private static boolean all(Matches<Subscription> matches, Predicate<Subscription> condition) {
+        for (int i = 0, n = matches.plainCount(); i < n; i++) {
+            if (!condition.test(matches.plain(i))) {
+                return false;
+            }
+        }
+        for (int g = 0, groups = matches.groupCount(); g < groups; g++) {
+            for (int i = 0, n = matches.groupSize(g); i < n; i++) {
+                if (!condition.test(matches.member(g, i))) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    /** Whether {@code sink} listens in another account, which imports the stream. */
+    static boolean isOfImporter(MessageSink sink) {
+        return sink instanceof ShadowSink || sink instanceof ShadowLink;
+    }
+
+    int hash() {
+        return hash;
+    }
+
+    /** Whether it is that of the subject, or of the subject's beginning if it stands for a prefix. */
+    boolean isFor(byte[] bytes, int offset, int length) {
+        int own = key.length;
+        return (prefix ? own < length : own == length) && Subjects.equal(key, 0, bytes, offset, own);
+    }
+
+    boolean isPrefix() {
+        return prefix;
+    }
+
+    boolean isCurrent(int currentLiteral, int currentWildcard) {
+        return literalGeneration == currentLiteral && wildcardGeneration == currentWildcard;
+    }
+
+    /** Who listens. */
+    Matches<Subscription> matches() {
+        return matches;
+    }
+
+    /** Whether all receivers are in this account and on this server. */
+    boolean isLocal() {
+        return local;
+    }
+
+    /** The way to another server, if its one plain subscription is all that listens; otherwise null. */
+    @Nullable
+    LinkSink onlyLink() {
+        return onlyLink;
+    }
+
+    /** The same for the way into another account. */
+    @Nullable
+    AccountBridge onlyBridge() {
+        return onlyBridge;
+    }
+
+    /** Whether somebody listens in an account that imports the stream. */
+    boolean isImported() {
+        return imported;
+    }
+}

@@ -1,0 +1,138 @@
+package dev.natsbroker.broker.system;
+
+import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.lane.LaneReceiver;
+import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.MessageSender;
+import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.monitoring.BrokerView;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Tells how many subscribers a subject has: a client those of all servers, and another server those of this one. Owned by the lane; the worker
+ * counts.
+ */
+final class SubscriberQueries implements LaneReceiver {
+    /** Where clients ask. */
+    static final String OF_CLIENTS = "$SYS.DEBUG.SUBSCRIBERS";
+
+    /** Where servers ask each other. */
+    static final String OF_SERVERS = SystemRequest.PREFIX + "ACCOUNT.NSUBS";
+
+    /** Servers without clients of the account keep silent, and which ones have clients is known only late: so this time is always waited for. */
+    private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final BrokerView view;
+    private final Account system;
+    private final SystemServices.Ways ways;
+    private final String inboxPrefix;
+
+    /** The sums so far, by the reply subject of their survey. */
+    private final Map<String, Long> sums = new HashMap<>();
+
+    private long surveys;
+
+    SubscriberQueries(BrokerView view, Account system, SystemServices.Ways ways) {
+        this.view = view;
+        this.system = system;
+        this.ways = ways;
+        this.inboxPrefix = "$SYS._INBOX." + view.serverId() + ".subscribers.";
+    }
+
+    static boolean isFor(SystemRequest request) {
+        return request.subject().equals(OF_CLIENTS) || request.subject().equals(OF_SERVERS);
+    }
+
+    /** Any thread. */
+    void start() {
+        if (view.options().hasOtherServers()) {
+            system.interest()
+                    .add(new Subscription(ways.intake().sinkOf(this), bytes(inboxPrefix + '*'), null, bytes("n")));
+        }
+    }
+
+    /** Calls {@code finish} once, on the lane, with the answer or with none. */
+    void answer(SystemRequest request, Consumer<List<byte[]>> finish) {
+        if (request.subject().equals(OF_CLIENTS)) {
+            answerClient(request, finish);
+        } else {
+            answerServer(request, finish);
+        }
+    }
+
+    private void answerClient(SystemRequest request, Consumer<List<byte[]>> finish) {
+        MessageSender origin = request.origin();
+        if (origin == null) {
+            finish.accept(List.of()); // the server that the client is connected to answers
+            return;
+        }
+        SubscriberCount question = SubscriberCount.ofText(origin.account(), request.body());
+        countHere(question, here -> askOthers(question, here.orElse(0), finish));
+    }
+
+    private void answerServer(SystemRequest request, Consumer<List<byte[]>> finish) {
+        SubscriberCount question = SubscriberCount.ofJson(request.body());
+        boolean isOwn = new String(request.reply(), StandardCharsets.UTF_8).startsWith(inboxPrefix);
+        if (question == null || isOwn) {
+            finish.accept(List.of());
+            return;
+        }
+        // A nats-server expects one answer from each server with clients of the account, so a 0 of another would
+        // displace one.
+        countHere(question, here -> finish.accept(here.isPresent() ? answerOf(here.getAsInt()) : List.of()));
+    }
+
+    private void countHere(SubscriberCount question, Consumer<OptionalInt> onLane) {
+        ways.worker().execute(() -> {
+            OptionalInt count = question.in(view.accounts());
+            ways.lane().execute(() -> onLane.accept(count));
+        });
+    }
+
+    private void askOthers(SubscriberCount question, long here, Consumer<List<byte[]>> finish) {
+        String inbox = inboxPrefix + surveys++;
+        if (!view.options().hasOtherServers() || !reachesOthers(question, bytes(inbox))) {
+            finish.accept(answerOf(here));
+            return;
+        }
+        sums.put(inbox, here);
+        ways.lane()
+                .timers()
+                .after(PATIENCE_NANOS, () -> finish.accept(answerOf(Objects.requireNonNull(sums.remove(inbox)))));
+    }
+
+    /** Sends the question; one of those who take it is this server itself. */
+    private boolean reachesOthers(SubscriberCount question, byte[] inbox) {
+        OutboundMessage request = new OutboundMessage()
+                .to(bytes(OF_SERVERS))
+                .reply(inbox, 0, inbox.length)
+                .body(new byte[0], question.json());
+        return ways.publishers().apply(system).publish(request) > 1;
+    }
+
+    /** The number of another server. */
+    @Override
+    public void receive(Message message) {
+        SystemRequest answer = new SystemRequest(system, message);
+        String number = new String(answer.body(), StandardCharsets.UTF_8).strip();
+        if (number.matches("\\d{1,10}")) {
+            sums.computeIfPresent(answer.subject(), (inbox, sum) -> sum + Long.parseLong(number));
+        }
+    }
+
+    private static List<byte[]> answerOf(long count) {
+        return List.of(bytes(Long.toString(count)));
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,212 @@
+package dev.natsbroker.broker.system;
+
+import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.auth.Permissions;
+import dev.natsbroker.broker.connection.ClientConnection;
+import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.GoJsonException;
+import dev.natsbroker.broker.json.JsonFields;
+import dev.natsbroker.broker.json.JsonWritable;
+import dev.natsbroker.broker.message.MessageSender;
+import dev.natsbroker.broker.message.SenderInfo;
+import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.Page;
+import dev.natsbroker.broker.monitoring.Pages;
+import dev.natsbroker.broker.monitoring.jetstream.JszSource;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Answers requests, each for itself. That may take long and ask lanes and event loops, so it must not be called on one of these. Used by one
+ * thread at a time.
+ */
+final class SystemResponder {
+    /** What stands for all servers or accounts in the place of a name. */
+    private static final String ALL = "PING";
+
+    private static final JsonFields<RequestOptions, RequestOptions> SERVERS =
+            new RequestOptions.Table("EventFilterOptions").build();
+
+    private final BrokerView view;
+    private final ServerIdentity server;
+    private final ServerStats figures;
+    private final ServerCommands commands;
+    private final Supplier<Pages> pages;
+    private final @Nullable ClaimsServices claims;
+
+    SystemResponder(
+            BrokerView view,
+            ServerIdentity server,
+            ServerStats figures,
+            ServerCommands commands,
+            Supplier<Pages> pages,
+            @Nullable ClaimsServices claims) {
+        this.claims = claims;
+        this.view = view;
+        this.server = server;
+        this.figures = figures;
+        this.commands = commands;
+        this.pages = pages;
+    }
+
+    ServerIdentity server() {
+        return server;
+    }
+
+    /** The messages that answer; none if this server has nothing to say. */
+    List<byte[]> answers(SystemRequest request) {
+        if (claims != null && request.token(0).equals("CLAIMS")) {
+            return claims.answer(request.token(1), null, request.body());
+        }
+        if (claims != null && request.token(2).equals("CLAIMS")) {
+            return claims.answer(request.token(3), request.token(1), request.body());
+        }
+        byte[] answer = answer(request);
+        return answer == null ? List.of() : List.of(answer);
+    }
+
+    private byte @Nullable [] answer(SystemRequest request) {
+        try {
+            return switch (request.token(0)) {
+                case "USER" -> userInfo(request);
+                case "ACCOUNT" -> ofAccount(request);
+                default -> ofServer(request);
+            };
+        } catch (GoJsonException e) {
+            return SystemResponse.badRequest(String.valueOf(e.getMessage())).encode(server);
+        }
+    }
+
+    private byte @Nullable [] encoded(@Nullable SystemResponse answer) {
+        return answer == null ? null : answer.encode(server);
+    }
+
+    private byte @Nullable [] userInfo(SystemRequest request) {
+        MessageSender origin = request.origin();
+        if (origin == null) {
+            return null;
+        }
+        SenderInfo client = origin.describe();
+        ClientConnection connection = view.clients().find(client.id());
+        Permissions permissions = connection == null ? null : connection.permissions();
+        long expires = connection == null ? 0 : connection.snapshot(false).expiresSeconds();
+        long left =
+                expires == 0 ? 0 : TimeUnit.SECONDS.toNanos(expires - view.now().getEpochSecond());
+        return new UserInfo(client, permissions, left).encode(server);
+    }
+
+    private byte @Nullable [] ofServer(SystemRequest request) {
+        String name = request.token(2);
+        if (name.isEmpty() || name.equals("STATSZ") || name.equals("IDZ")) {
+            if (!RequestOptions.read(request.body(), SERVERS).concerns(view)) {
+                return null;
+            }
+            return name.equals("IDZ") ? GoJson.compact((JsonWritable) this::writeNames) : figures.statsz();
+        }
+        PageService service = PageService.named(name);
+        if (service == null) {
+            return encoded(commands.follow(name, request.body()));
+        }
+        RequestOptions options = service.read(request.body());
+        if (!options.concerns(view)) {
+            return null;
+        }
+        if (!request.account().isSystem()) {
+            options.put("acc", request.account().name()); // whatever it asks for, it is shown its own connections
+        }
+        return encoded(read(service, options));
+    }
+
+    private void writeNames(JsonGenerator json) {
+        json.writeStartObject();
+        server.writeNames(json);
+        json.writeEndObject();
+    }
+
+    private byte @Nullable [] ofAccount(SystemRequest request) {
+        boolean all = request.account().isSystem() && request.token(1).equals(ALL);
+        String account = request.account().isSystem()
+                ? request.token(1)
+                : request.account().name();
+        String name = request.token(2);
+        if (name.equals("CONNS")) {
+            Account found = view.accounts().find(account);
+            // All servers are asked, and those without clients of the account keep silent.
+            return found == null || found.connections() == 0 ? null : figures.connections(account);
+        }
+        PageService service = name.equals("INFO") ? PageService.ACCOUNTZ : PageService.named(name);
+        if (service == null) {
+            return null;
+        }
+        RequestOptions options = service.read(request.body());
+        if (!options.concerns(view)) {
+            return null;
+        }
+        if (!all) {
+            options.put("acc", account);
+        }
+        options.put("leader-only", "false"); // every server shows its part of an account
+        SystemResponse answer = Objects.requireNonNull(read(service, options));
+        JsonNode data = answer.data();
+        if (data == null || answer.code() != 0) {
+            return encoded(answer);
+        }
+        return switch (service) {
+            case ACCOUNTZ -> encoded(SystemResponse.of(data.path("account_detail")));
+            case JSZ -> encoded(ofJetStream(account, data));
+            // Many servers are asked, and those without connections of the account keep silent.
+            case STATZ -> data.path("account_statz").isEmpty() ? null : encoded(answer);
+            default -> encoded(answer);
+        };
+    }
+
+    private SystemResponse ofJetStream(String account, JsonNode jsz) {
+        JsonNode details = jsz.path("account_details");
+        if (!details.isEmpty()) {
+            return SystemResponse.of(details.get(0));
+        }
+        if (view.jetStream() == null) {
+            return SystemResponse.noData("jetstream not enabled");
+        }
+        boolean isKnown = view.accounts().find(account) != null;
+        return SystemResponse.noData("account \"" + account + "\" not " + (isKnown ? "jetstream enabled" : "found"));
+    }
+
+    /** Null if another server answers. */
+    private @Nullable SystemResponse read(PageService service, RequestOptions options) {
+        if (service == PageService.RAFTZ && !view.options().hasJetStreamCluster()) {
+            return SystemResponse.of(JsonNodeFactory.instance.objectNode()); // a lone server has no groups
+        }
+        if (service == PageService.PROFILEZ) {
+            return Profile.read(pages.get(), options.query());
+        }
+        Page page = pages.get().render(service.path(), options.query());
+        if (JszSource.NOT_LEADER.equals(page)) {
+            return null;
+        }
+        if (page == null || !page.contentType().startsWith(Page.JSON)) {
+            return SystemResponse.noData(
+                    page == null ? "no such page" : new String(page.body(), StandardCharsets.UTF_8).strip());
+        }
+        JsonNode data = GoJson.tree(page.body());
+        return SystemResponse.of(service == PageService.HEALTHZ ? withStatus((ObjectNode) data, page.status()) : data);
+    }
+
+    /** Over HTTP the code is in the response's first line. */
+    private static ObjectNode withStatus(ObjectNode healthz, int code) {
+        ObjectNode all = JsonNodeFactory.instance.objectNode();
+        all.set("status", healthz.get("status"));
+        all.put("status_code", code);
+        healthz.remove("status");
+        all.setAll(healthz);
+        return all;
+    }
+}

@@ -1,0 +1,64 @@
+package dev.natsbroker.broker.system;
+
+import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.JsonWritable;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+
+/**
+ * What a request gets: data, an error, or nothing but the name of the server that has done it.
+ *
+ * @param data null where the answer has no such member
+ * @param code like a status of HTTP; 0 without an error
+ * @param error why there is no data; empty without an error
+ */
+record SystemResponse(@Nullable JsonNode data, int code, String error) {
+    private static final int BAD_REQUEST = 400;
+    private static final int FAILED = 500;
+
+    /** What was asked for is done. */
+    static final SystemResponse DONE = new SystemResponse(null, 0, "");
+
+    static SystemResponse of(JsonNode data) {
+        return new SystemResponse(data, 0, "");
+    }
+
+    /** The request itself is wrong. */
+    static SystemResponse badRequest(String why) {
+        return new SystemResponse(null, BAD_REQUEST, why);
+    }
+
+    /** A command cannot be followed. */
+    static SystemResponse refused(String why) {
+        return new SystemResponse(null, FAILED, why);
+    }
+
+    /** There is no such page. */
+    static SystemResponse noData(String why) {
+        return new SystemResponse(JsonNodeFactory.instance.nullNode(), FAILED, why);
+    }
+
+    /** The whole answer of {@code server}. */
+    byte[] encode(ServerIdentity server) {
+        return GoJson.compact((JsonWritable) json -> write(json, server));
+    }
+
+    private void write(JsonGenerator json, ServerIdentity server) {
+        json.writeStartObject();
+        json.writeName("server");
+        server.writeTo(json);
+        if (data != null) {
+            json.writeName("data");
+            json.writeRawValue(GoJson.compactText(data));
+        }
+        if (code != 0) {
+            json.writeObjectPropertyStart("error");
+            json.writeNumberProperty("code", code);
+            json.writeStringProperty("description", error);
+            json.writeEndObject();
+        }
+        json.writeEndObject();
+    }
+}

@@ -1,0 +1,133 @@
+package dev.natsbroker.broker.jetstream.meta;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.peer.ClusterClock;
+import dev.natsbroker.broker.jetstream.peer.Heartbeat;
+import dev.natsbroker.broker.jetstream.peer.LivePeers;
+import dev.natsbroker.broker.jetstream.peer.RecoveryStatus;
+import dev.natsbroker.broker.jetstream.peer.ServerProfile;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class StreamPlacerTest {
+
+    private final Catalog catalog = new Catalog();
+    private final LivePeers roster = new LivePeers(new StoppedPace());
+
+    private void add(String name, boolean isOnline, String... tags) {
+        ServerProfile profile = new ServerProfile("store", "C", List.of(tags), 1_000, 1_000);
+        CatalogChange change = CatalogChange.empty(catalog.revision() + 1);
+        change.servers().add(new ServerRecord(name, profile, false));
+        catalog.apply(change);
+        roster.heard(
+                name,
+                new Heartbeat(
+                        profile,
+                        null,
+                        name,
+                        Map.of(),
+                        null,
+                        isOnline ? Heartbeat.Presence.STAYING : Heartbeat.Presence.GONE,
+                        0,
+                        false,
+                        Map.of(),
+                        RecoveryStatus.NONE));
+    }
+
+    private List<String> place(int replicas, long bytes, @Nullable String uniqueTag) {
+        CatalogChange change = CatalogChange.empty(catalog.revision() + 1);
+        StreamConfig config = StreamConfig.builder()
+                .name("s" + change.revision())
+                .numReplicas(replicas)
+                .maxBytes(bytes)
+                .build();
+        Assignment site = new StreamPlacer(catalog, roster, uniqueTag, "A", config, new PlacementRequest("C", true, List.of(), Set.of()))
+                .place(change);
+        change.streams().add(new StreamRecord("A", Instant.EPOCH, config, site, null));
+        catalog.apply(change);
+        return site.servers();
+    }
+
+    @Test
+    void shouldGiveThreeServersThreeGroupsWithThreeLeaders() {
+        List.of("a", "b", "c").forEach(name -> add(name, true));
+
+        IntStream.range(0, 90).forEach(i -> place(3, -1, null));
+
+        assertThat(catalog.groups().values())
+                .extracting(GroupRecord::firstLeader)
+                .containsExactlyInAnyOrder("a", "b", "c");
+        assertThat(catalog.streams().stream()
+                        .collect(Collectors.groupingBy(stream -> stream.site().group(), Collectors.counting()))
+                        .values())
+                .containsOnly(30L);
+    }
+
+    @Test
+    void shouldKeepTheGroupsOfALargeClusterFew() {
+        IntStream.range(0, 11).forEach(i -> add("server" + i, true));
+
+        IntStream.range(0, 600).forEach(i -> place(i % 4 == 0 ? 1 : 3, -1, null));
+
+        assertThat(catalog.serverNames(false)).allSatisfy(server -> {
+            assertThat(catalog.groups().values())
+                    .filteredOn(group -> group.servers().contains(server))
+                    .hasSizeLessThanOrEqualTo(12);
+            assertThat(catalog.streams())
+                    .filteredOn(stream -> stream.site().servers().contains(server))
+                    .hasSizeBetween(100, 170);
+        });
+    }
+
+    @Test
+    void shouldTakeOneServerForEachValueOfTheUniqueTag() {
+        add("a", true, "az:1");
+        add("b", true, "az:1");
+        add("c", true);
+        add("d", true, "az:2");
+
+        assertThat(place(2, -1, "az:")).containsExactly("a", "d");
+        assertThatThrownBy(() -> place(3, -1, "az:"))
+                .hasMessageContaining("no suitable peers for placement, server tag not unique");
+    }
+
+    @Test
+    void shouldNeedAMajorityThatIsOnlineAndNotExcluded() {
+        add("a", false);
+        add("b", true);
+        add("c", true, "!jetstream");
+
+        assertThat(place(1, -1, null)).containsExactly("b");
+        assertThatThrownBy(() -> place(2, -1, null)).hasMessageContaining(", exclude tag set, peer offline");
+    }
+
+    @Test
+    void shouldReserveSpaceOnEachServerOfAStream() {
+        List.of("a", "b", "c").forEach(name -> add(name, true));
+        place(2, 600, null);
+
+        assertThat(place(1, 600, null)).containsExactly("c");
+        assertThatThrownBy(() -> place(1, 401, null)).hasMessageContaining(", insufficient storage");
+    }
+
+    private static final class StoppedPace implements ClusterClock {
+        @Override
+        public long nanoTime() {
+            return 0;
+        }
+
+        @Override
+        public void after(Duration delay, Executor owner, Runnable task) {}
+    }
+}

@@ -1,0 +1,256 @@
+package dev.natsbroker.broker.routing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.message.ConnectionKind;
+import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.message.LinkSink;
+import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.MessageSink;
+import dev.natsbroker.broker.message.MessageSource;
+import dev.natsbroker.broker.message.QueueNames;
+import dev.natsbroker.broker.message.Subscription;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** The shares of queue groups are those that nats-server 2.15.1 gives to clients, routes and leaf nodes. */
+class RemoteDeliveryTest {
+    /** Another server; shows the queue groups that it is asked to serve with each message. */
+    private static final class Link implements LinkSink {
+        private final ConnectionKind kind;
+        private final List<String> received = new ArrayList<>();
+
+        Link(ConnectionKind kind) {
+            this.kind = kind;
+        }
+
+        @Override
+        public ConnectionKind kind() {
+            return kind;
+        }
+
+        @Override
+        public boolean takesFrom(MessageSource source, boolean directed) {
+            return kind != ConnectionKind.ROUTE || source.kind() != ConnectionKind.ROUTE || directed;
+        }
+
+        @Override
+        public boolean forward(Message message, MessageSource source, QueueNames queues, DeliveryBatch batch) {
+            StringBuilder names = new StringBuilder();
+            for (int i = 0; i < queues.count(); i++) {
+                names.append(' ').append(text(queues.name(i)));
+            }
+            received.add(text(message.subjectBuffer()) + names);
+            return true;
+        }
+    }
+
+    /** A client, or a full one that takes nothing. */
+    private static final class Client implements MessageSink {
+        private final boolean full;
+        private int received;
+
+        Client(boolean full) {
+            this.full = full;
+        }
+
+        @Override
+        public boolean deliver(Message message, Subscription subscription, DeliveryBatch batch) {
+            received += full ? 0 : 1;
+            return !full;
+        }
+    }
+
+    private final Account account = new Account("A", false);
+    private final Router router = new Router(new DeliveryBatch(0, () -> {}), new Random(20_261_222));
+    private final MatchCache routes = router.cacheOf(account);
+    private final Client client = new Client(false);
+    private final Link route = new Link(ConnectionKind.ROUTE);
+    private final Link leaf = new Link(ConnectionKind.LEAF);
+    private final MessageSource publisher = new MessageSource(ConnectionKind.CLIENT, null);
+
+    @Test
+    void shouldSendAMessageOnceToEachServerWhateverItsSubscriptions() {
+        // given
+        subscribe(route, "a", null, 1);
+        subscribe(route, "*", null, 1);
+        subscribe(route, "a", "q", 1);
+        subscribe(route, ">", "r", 1);
+        subscribe(client, "a", null, 1);
+
+        // when
+        int taken = router.publish(message("a"), routes, publisher);
+
+        // then
+        assertThat(taken).isEqualTo(2);
+        assertThat(route.received)
+                .singleElement()
+                .satisfies(line -> assertThat(line.split(" ")).containsExactlyInAnyOrder("a", "q", "r"));
+        assertThat(client.received).isEqualTo(1);
+    }
+
+    @Test
+    void shouldCountAServerByTheNumberOfItsMembers() {
+        // given
+        subscribe(client, "a", "q", 1);
+        Subscription remote = subscribe(route, "a", "q", 1);
+        account.interest().weigh(remote, 9);
+
+        // when
+        publish(1000, publisher);
+
+        // then
+        assertThat(client.received).isBetween(70, 130);
+        assertThat(client.received + route.received.size()).isEqualTo(1000);
+    }
+
+    @Test
+    void shouldLeaveDirectGetsToAReplicaOnThisServer() {
+        // given
+        subscribe(route, "a", "_sys_", 2);
+        subscribe(client, "a", "_sys_", 1);
+
+        // when
+        publish(30, publisher);
+
+        // then
+        assertThat(client.received).isEqualTo(30);
+        assertThat(route.received).isEmpty();
+    }
+
+    @Test
+    void shouldPreferTheClusterToLeafNodes() {
+        // given
+        subscribe(leaf, "a", "q", 10);
+        subscribe(route, "a", "q", 1);
+
+        // when
+        publish(30, publisher);
+
+        // then
+        assertThat(route.received).hasSize(30).containsOnly("a q");
+        assertThat(leaf.received).isEmpty();
+    }
+
+    @Test
+    void shouldAskAFartherMemberIfTheNearerOnesTakeNothing() {
+        // given
+        subscribe(new Client(true), "a", "q", 1);
+        subscribe(leaf, "a", "q", 1);
+
+        // when
+        publish(5, publisher);
+
+        // then
+        assertThat(leaf.received).hasSize(5);
+    }
+
+    @Test
+    void shouldServeOnlyTheGroupsThatAnotherServerAsksFor() {
+        // given
+        Client other = new Client(false);
+        Client plain = new Client(false);
+        subscribe(client, "a", "q", 1);
+        subscribe(other, "a", "r", 1);
+        subscribe(plain, "a", null, 1);
+        subscribe(route, "a", "q", 5);
+        QueueNames queues = new QueueNames();
+        MessageSource server = MessageSource.ofServer(ConnectionKind.ROUTE, new Link(ConnectionKind.ROUTE), queues);
+
+        // when
+        publish(3, server);
+        queues.add(bytes("q"));
+        publish(4, server);
+
+        // then
+        assertThat(plain.received).isEqualTo(7);
+        assertThat(client.received).isEqualTo(4);
+        assertThat(other.received).isZero();
+        assertThat(route.received).isEmpty();
+    }
+
+    @Test
+    void shouldSendOnToAnotherRouteOnlyWhatNobodyHereCanServe() {
+        // given
+        subscribe(route, "a", null, 1);
+        subscribe(route, "a", "q", 1);
+        QueueNames queues = new QueueNames();
+        queues.add(bytes("q"));
+        MessageSource server = MessageSource.ofServer(ConnectionKind.ROUTE, new Link(ConnectionKind.ROUTE), queues);
+
+        // when
+        int taken = router.publish(message("a"), routes, server);
+
+        // then
+        assertThat(taken).isEqualTo(1);
+        assertThat(route.received).containsExactly("a q");
+    }
+
+    @Test
+    void shouldPreferOwnLeafNodesToThoseOfOtherServers() {
+        // given
+        Subscription elsewhere = new Subscription(route, bytes("a"), bytes("q"), bytes(""), bytes("L"));
+        elsewhere.weight(9);
+        account.interest().add(elsewhere);
+        subscribe(leaf, "a", "q", 1);
+        QueueNames queues = new QueueNames();
+        queues.add(bytes("q"));
+
+        // when
+        publish(20, MessageSource.ofServer(ConnectionKind.ROUTE, new Link(ConnectionKind.ROUTE), queues));
+
+        // then
+        assertThat(leaf.received).hasSize(20);
+        assertThat(route.received).isEmpty();
+    }
+
+    @Test
+    void shouldSendNothingBackToTheServerThatItCameFrom() {
+        // given
+        subscribe(leaf, "a", null, 1);
+        subscribe(leaf, "a", "q", 1);
+        QueueNames queues = new QueueNames();
+        queues.add(bytes("q"));
+
+        // when
+        int taken = router.publish(message("a"), routes, MessageSource.ofServer(ConnectionKind.LEAF, leaf, queues));
+
+        // then
+        assertThat(taken).isZero();
+        assertThat(leaf.received).isEmpty();
+    }
+
+    private void publish(int count, MessageSource source) {
+        for (int i = 0; i < count; i++) {
+            router.publish(message("a"), routes, source);
+        }
+    }
+
+    private Subscription subscribe(MessageSink sink, String subject, @Nullable String queue, int weight) {
+        Subscription subscription =
+                new Subscription(sink, bytes(subject), queue == null ? null : bytes(queue), bytes("1"));
+        subscription.weight(weight);
+        account.interest().add(subscription);
+        return subscription;
+    }
+
+    private static Message message(String subject) {
+        byte[] bytes = bytes(subject);
+        Message message = new Message();
+        message.point(bytes, 0, bytes.length, 0, 0);
+        return message;
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static String text(byte[] bytes) {
+        return new String(bytes, StandardCharsets.UTF_8);
+    }
+}
