@@ -125,7 +125,7 @@ final class Leaders {
     /** The names of an account's streams that have several replicas. */
     List<String> replicatedStreams(String account) {
         return streamsOf(account)
-                .filter(stream -> stream.site().isReplicated())
+                .filter(stream -> stream.assignment().isReplicated())
                 .map(stream -> stream.key().name())
                 .distinct()
                 .toList();

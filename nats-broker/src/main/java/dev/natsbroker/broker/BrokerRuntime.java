@@ -134,7 +134,7 @@ final class BrokerRuntime implements BrokerView {
             startJetStream();
             startMonitoring();
             logins.requests()
-                    .connect(accounts(), control, new LaneFailures(log, memory), LoginServices.patience(options));
+                    .connect(accounts(), control, new LaneFailures(log, memory), LoginServices.timeout(options));
             webSocket.open(options, inForce.webSocketTls(), network, clients, log, interceptors);
             SystemService services = SystemService.start(
                     this, machine, control, pages, random, log, new LaneFailures(log, memory), administration());
@@ -365,7 +365,7 @@ final class BrokerRuntime implements BrokerView {
 
     @Override
     public @Nullable String memoryTrouble() {
-        return memory.trouble();
+        return memory.problem();
     }
 
     @Override

@@ -84,10 +84,10 @@ record LoginServices(
         OperatorOptions operator = given.authorization().operator();
         URI url = operator.accountUrl();
         if (url != null) {
-            return AccountResolver.atUrl(url, resolverClient(operator, clock), patience(given), log);
+            return AccountResolver.atUrl(url, resolverClient(operator, clock), timeout(given), log);
         }
         ResolverLimits limits = operator.resolverLimits();
-        Duration timeout = limits.timeout().isZero() ? patience(given) : limits.timeout();
+        Duration timeout = limits.timeout().isZero() ? timeout(given) : limits.timeout();
         if (operator.asksServers()) {
             return AccountResolver.asCache(requests, timeout, limits, clock, log);
         }
@@ -130,7 +130,7 @@ record LoginServices(
     }
 
     /** How long others may take to decide: a little less than the clients' time, so that they learn that they were turned away. */
-    static Duration patience(BrokerOptions options) {
+    static Duration timeout(BrokerOptions options) {
         // The arithmetic of Duration would initialise BigDecimal, which costs a start 10 ms.
         return Duration.ofMillis(options.authTimeout().toMillis() * 9 / 10);
     }

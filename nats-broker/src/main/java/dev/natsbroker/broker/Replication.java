@@ -74,13 +74,13 @@ final class Replication implements AutoCloseable {
                 consensus,
                 ClusterClock.REAL,
                 ClusterParts.CHECKPOINT_BYTES,
-                this::surroundings,
+                this::topology,
                 () -> broker.options().identity().tags(),
                 this::lookUp,
                 this::publish);
     }
 
-    private Topology surroundings() {
+    private Topology topology() {
         BrokerOptions options = broker.options();
         ClusterService others = broker.servers();
         boolean hasGateways = options.gateway().enabled();

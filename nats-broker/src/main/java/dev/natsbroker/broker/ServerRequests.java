@@ -43,14 +43,14 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
         this.random = random;
     }
 
-    /** @param patience how long a service may take */
-    void connect(Accounts accounts, ControlLane control, LaneFailures failures, Duration patience) {
+    /** @param timeout how long a service may take */
+    void connect(Accounts accounts, ControlLane control, LaneFailures failures, Duration timeout) {
         LaneIntake intake = new LaneIntake(
                 control.lane(),
                 WAITING_MAX,
                 WAITING_BYTES_MAX,
                 (receiver, failure) -> failures.report("The answer of a service", failure));
-        desk = new Desk(accounts, control, intake, random, patience.toNanos());
+        desk = new Desk(accounts, control, intake, random, timeout.toNanos());
     }
 
     @Override
@@ -60,8 +60,8 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
 
     @Override
     public CompletionStage<byte[]> askAll(
-            String account, String subject, Duration patience, Predicate<byte[]> isUseful) {
-        return send(account, subject, new byte[0], new byte[0], new Question(patience, isUseful));
+            String account, String subject, Duration timeout, Predicate<byte[]> isUseful) {
+        return send(account, subject, new byte[0], new byte[0], new Question(timeout, isUseful));
     }
 
     private CompletionStage<byte[]> send(
@@ -78,14 +78,14 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
     /** What somebody waits for. Owned by the control lane. */
     private static final class Question {
         final CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        final @Nullable Duration patience;
+        final @Nullable Duration timeout;
         final Predicate<byte[]> isUseful;
-        Timers.@Nullable Timer timeout;
+        Timers.@Nullable Timer timer;
         int answersToCome = Integer.MAX_VALUE;
 
-        /** @param patience null for that of the desk */
-        Question(@Nullable Duration patience, Predicate<byte[]> isUseful) {
-            this.patience = patience;
+        /** @param timeout null for that of the desk */
+        Question(@Nullable Duration timeout, Predicate<byte[]> isUseful) {
+            this.timeout = timeout;
             this.isUseful = isUseful;
         }
     }
@@ -99,17 +99,17 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
         private final ControlLane control;
         private final LaneIntake intake;
         private final RandomGenerator random;
-        private final long patienceNanos;
+        private final long timeoutNanos;
         private final OutboundMessage outbound = new OutboundMessage();
         private final Map<Account, Branch> branches = new HashMap<>();
         private final Map<String, Question> open = new HashMap<>();
 
-        Desk(Accounts accounts, ControlLane control, LaneIntake intake, RandomGenerator random, long patienceNanos) {
+        Desk(Accounts accounts, ControlLane control, LaneIntake intake, RandomGenerator random, long timeoutNanos) {
             this.accounts = accounts;
             this.control = control;
             this.intake = intake;
             this.random = random;
-            this.patienceNanos = patienceNanos;
+            this.timeoutNanos = timeoutNanos;
         }
 
         void send(String accountName, String subject, byte[] headers, byte[] request, Question question) {
@@ -126,8 +126,8 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
             byte[] reply = inbox.getBytes(StandardCharsets.US_ASCII);
             byte[] target = subject.getBytes(StandardCharsets.UTF_8);
             outbound.to(target).reply(reply, 0, reply.length).body(headers, request);
-            long nanos = question.patience == null ? patienceNanos : question.patience.toNanos();
-            question.timeout = control.lane().timers().after(nanos, () -> answer(inbox, NO_ANSWER));
+            long nanos = question.timeout == null ? timeoutNanos : question.timeout.toNanos();
+            question.timer = control.lane().timers().after(nanos, () -> answer(inbox, NO_ANSWER));
             open.put(inbox, question);
             int receivers = branch.publisher().publish(outbound);
             if (receivers == 0) {
@@ -180,7 +180,7 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
         private void answer(String inbox, byte[] answer) {
             Question question = open.remove(inbox);
             if (question != null) {
-                control.lane().timers().cancel(question.timeout);
+                control.lane().timers().cancel(question.timer);
                 question.answer.complete(answer);
             }
         }

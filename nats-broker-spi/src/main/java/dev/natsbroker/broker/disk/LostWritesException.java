@@ -11,30 +11,30 @@ import java.nio.file.Path;
 public final class LostWritesException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    private final boolean lackOfRoom;
+    private final boolean lackOfSpace;
 
-    private LostWritesException(String message, boolean lackOfRoom, IOException cause) {
+    private LostWritesException(String message, boolean lackOfSpace, IOException cause) {
         super(message, cause);
-        this.lackOfRoom = lackOfRoom;
+        this.lackOfSpace = lackOfSpace;
     }
 
     /** {@code cause}, from a force at {@code path}, with what an operator can do about it. */
-    public static LostWritesException of(Path path, IOException cause, boolean isLackOfRoom) {
+    public static LostWritesException of(Path path, IOException cause, boolean isLackOfSpace) {
         String reason = " (" + cause.getMessage() + ")";
         return new LostWritesException(
-                isLackOfRoom
+                isLackOfSpace
                         ? "there was no space for all that was written to " + path + reason
                                 + ", which the file system tells only now: free space or raise the quota, then restart the server"
                         : path + " could not be synced" + reason
                                 + ": check the device, and if it is a network file system its connection, space and quota, then"
                                 + " restart the server",
-                isLackOfRoom,
+                isLackOfSpace,
                 cause);
     }
 
     /** Whether there was no space; else the device may be broken. */
-    public boolean isLackOfRoom() {
-        return lackOfRoom;
+    public boolean isLackOfSpace() {
+        return lackOfSpace;
     }
 
     /** Without the name of the class: operators read it. */

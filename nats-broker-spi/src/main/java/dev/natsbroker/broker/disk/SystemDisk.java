@@ -64,7 +64,7 @@ final class SystemDisk implements Disk {
                     FileChannel.open(
                             path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE));
         } catch (IOException e) {
-            throw tellingRoom("make", path, e);
+            throw tellingSpace("make", path, e);
         }
     }
 
@@ -101,7 +101,7 @@ final class SystemDisk implements Disk {
     }
 
     /** A name needs space, too. */
-    private static IOException tellingRoom(String what, Path path, IOException e) {
+    private static IOException tellingSpace(String what, Path path, IOException e) {
         return DiskFullCheck.isCauseOf(e, path) ? new DiskFullException("No space to " + what + " " + path, e) : e;
     }
 
@@ -153,7 +153,7 @@ final class SystemDisk implements Disk {
         try {
             Files.createDirectories(directory);
         } catch (IOException e) {
-            throw tellingRoom("make", directory, e);
+            throw tellingSpace("make", directory, e);
         }
     }
 
@@ -162,7 +162,7 @@ final class SystemDisk implements Disk {
         try {
             Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            throw tellingRoom("rename " + from + " to", to, e);
+            throw tellingSpace("rename " + from + " to", to, e);
         }
     }
 

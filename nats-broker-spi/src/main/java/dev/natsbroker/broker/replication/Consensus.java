@@ -12,8 +12,8 @@ public interface Consensus extends AutoCloseable {
      *
      * @param group names the group among all groups of all clusters: letters, digits and hyphens
      * @param directory holds the log and the votes, and nothing else
-     * @param founders the first members: the names of the servers, each with the id that its store had then
-     * @param isFounding whether this server is a founder and has never taken part; otherwise a replica without a sound log has forgotten its
+     * @param initialMembers the first members: the names of the servers, each with the id that its store had then
+     * @param isBootstrapping whether this server is a founder and has never taken part; otherwise a replica without a sound log has forgotten its
      *     promises, and neither votes nor counts before the leader has admitted it as a new member
      * @param firstLeader the founder that stands for the first election without waiting
      * @param checkpoint up to where the owner's files hold the log's effects
@@ -21,8 +21,8 @@ public interface Consensus extends AutoCloseable {
     record Membership(
             String group,
             Path directory,
-            Map<String, String> founders,
-            boolean isFounding,
+            Map<String, String> initialMembers,
+            boolean isBootstrapping,
             String firstLeader,
             LogPosition checkpoint) {}
 

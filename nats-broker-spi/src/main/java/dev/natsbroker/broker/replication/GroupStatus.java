@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param committed up to which index the log is committed, even if this replica does not have all of that yet
  * @param voters the names of the servers that vote; this server is among them only if its present replica does
  * @param followers how far the other voters are; only the leader knows
- * @param trouble why this replica takes no part at the moment, with advice for the operator; null if it does
+ * @param problem why this replica takes no part at the moment, with advice for the operator; null if it does
  * @param stored what its log holds
  */
 public record GroupStatus(
@@ -21,7 +21,7 @@ public record GroupStatus(
         long committed,
         Set<String> voters,
         List<Follower> followers,
-        @Nullable String trouble,
+        @Nullable String problem,
         Stored stored) {
 
     /** Of a replica whose log is not open. */

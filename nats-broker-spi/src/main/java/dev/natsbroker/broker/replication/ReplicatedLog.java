@@ -55,7 +55,7 @@ public interface ReplicatedLog extends AutoCloseable {
     void eligible(boolean isEligible);
 
     /** Makes another member the leader. Fails within a few seconds if that member does not take over, and while the members change. */
-    CompletableFuture<Void> handOver(String server);
+    CompletableFuture<Void> transferLeadership(String server);
 
     /**
      * Sets who belongs to the group; at first the founders do. While this server leads, it admits those of them that ask for it.

@@ -59,7 +59,7 @@ public final class Interest {
     public void follow(Predicate<Subscription> counted, InterestListener listener) {
         lock.lock();
         try {
-            feedOf(counted, true).add(listener);
+            countsOf(counted, true).add(listener);
         } finally {
             lock.unlock();
         }
@@ -69,16 +69,16 @@ public final class Interest {
     public void followAlike(Predicate<Subscription> counted, InterestListener listener) {
         lock.lock();
         try {
-            feedOf(counted, false).add(listener);
+            countsOf(counted, false).add(listener);
         } finally {
             lock.unlock();
         }
     }
 
-    private InterestCounts feedOf(Predicate<Subscription> counted, boolean byOrigin) {
-        for (InterestCounts feed : feeds) {
-            if (feed.counts(counted)) {
-                return feed;
+    private InterestCounts countsOf(Predicate<Subscription> counted, boolean byOrigin) {
+        for (InterestCounts counts : feeds) {
+            if (counts.counts(counted)) {
+                return counts;
             }
         }
         InterestCounts added = new InterestCounts(counted, byOrigin);
@@ -91,7 +91,7 @@ public final class Interest {
     public void unfollow(InterestListener listener) {
         lock.lock();
         try {
-            feeds.removeIf(feed -> feed.remove(listener));
+            feeds.removeIf(counts -> counts.remove(listener));
         } finally {
             lock.unlock();
         }
@@ -123,8 +123,8 @@ public final class Interest {
     /** Under the lock, so that everybody sees the changes in their order. */
     private void notifyFollowers(Subscription subscription, int members) {
         watches.changed(subscription.subject());
-        for (InterestCounts feed : feeds) {
-            feed.changed(subscription, members);
+        for (InterestCounts counts : feeds) {
+            counts.changed(subscription, members);
         }
     }
 

@@ -23,8 +23,8 @@ public final class LeafNodeCount {
      * @param max negative for no limit
      */
     public boolean tryAdd(int max, long nowNanos) {
-        int room = max < 0 ? Integer.MAX_VALUE : max - elsewhere(nowNanos);
-        return here.getAndUpdate(count -> count < room ? count + 1 : count) < room;
+        int space = max < 0 ? Integer.MAX_VALUE : max - elsewhere(nowNanos);
+        return here.getAndUpdate(count -> count < space ? count + 1 : count) < space;
     }
 
     /** Counts one less here. */

@@ -34,7 +34,7 @@ public record ShadowLink(LinkSink link, StreamImport imported) implements LinkSi
         int length = message.subjectLength();
         mapSubject(message, batch);
         try {
-            return link.obstacleTo(message) == null && link.servesQueue(message, queue, batch);
+            return link.denialOf(message) == null && link.servesQueue(message, queue, batch);
         } finally {
             message.reroute(subject, offset, length);
         }
@@ -55,7 +55,7 @@ public record ShadowLink(LinkSink link, StreamImport imported) implements LinkSi
 
     private void mapSubject(Message message, DeliveryBatch batch) {
         int length = message.subjectLength();
-        byte[] there = batch.subjectSpace(imported.subjects().roomFor(length));
+        byte[] there = batch.subjectSpace(imported.subjects().spaceFor(length));
         message.reroute(
                 there, 0, imported.subjects().map(message.subjectBuffer(), message.subjectOffset(), length, there));
     }

@@ -15,7 +15,7 @@ public record ShadowSink(Subscription receiver, StreamImport imported) implement
             return receiver.sink().deliver(message, receiver, batch);
         }
         SubjectPairing subjects = imported.subjects();
-        byte[] here = batch.subjectSpace(subjects.roomFor(message.subjectLength()));
+        byte[] here = batch.subjectSpace(subjects.spaceFor(message.subjectLength()));
         message.shownAs(
                 here, 0, subjects.map(message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), here));
         try {

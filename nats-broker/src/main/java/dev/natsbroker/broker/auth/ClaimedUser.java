@@ -57,7 +57,9 @@ public final class ClaimedUser {
 
     /** Whether {@link #check} takes so long that it must be kept off the event loops. */
     boolean isExpensive() {
-        return secret != null ? secret.isExpensive() : identity != null && identity.proof() instanceof LoginProof.Signature;
+        return secret != null
+                ? secret.isExpensive()
+                : identity != null && identity.proof() instanceof LoginProof.Signature;
     }
 
     /** Checks the password, token or signature. */

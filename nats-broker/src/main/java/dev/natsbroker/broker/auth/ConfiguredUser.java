@@ -22,8 +22,9 @@ record ConfiguredUser(String name, UserIdentity identity, Password password, Set
     static ConfiguredUser of(UserOptions options, String account, @Nullable PermissionOptions defaults) {
         PermissionOptions granted = options.permissions() == null ? defaults : options.permissions();
         Password password = new Password(options.password());
-        LoginProof proof =
-                options.nkey() == null ? new LoginProof.Secret(password.configured()) : new LoginProof.Signature(options.nkey());
+        LoginProof proof = options.nkey() == null
+                ? new LoginProof.Secret(password.configured())
+                : new LoginProof.Signature(options.nkey());
         UserIdentity identity = UserIdentity.of(
                         options.identity(),
                         account,

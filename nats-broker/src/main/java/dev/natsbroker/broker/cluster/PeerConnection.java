@@ -235,7 +235,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
         ByteBuf buffer = (ByteBuf) received;
         lastReadNanos = host.clock().nanoTime();
         try {
-            loop.handOver().receive();
+            loop.crossLoop().receive();
             inbound.read(buffer);
         } finally {
             buffer.release();

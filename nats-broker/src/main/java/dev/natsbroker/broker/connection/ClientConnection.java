@@ -182,7 +182,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     public void channelRead(ChannelHandlerContext channel, Object received) {
         ByteBuf buffer = (ByteBuf) received;
         try {
-            loop.handOver().receive();
+            loop.crossLoop().receive();
             inbound.read(buffer);
         } finally {
             buffer.release();
@@ -217,7 +217,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
             return false;
         }
         Staging target = link.staging(batch);
-        if (!link.hasRoom(target, batch)) {
+        if (!link.hasSpace(target, batch)) {
             return false;
         }
         long number = subscription.countDelivery(batch == loop.batch());

@@ -33,16 +33,16 @@ final class ClientPublisher implements MessageSender {
 
     private final ClientConnection connection;
     private final Login login;
-    private final ProtocolTrace trace;
+    private final ProtocolTrace protocolTrace;
     private final LoopContext loop;
     private boolean pedantic = true;
     private boolean noResponders;
     private MessageSource source;
 
-    ClientPublisher(ClientConnection connection, Login login, ProtocolTrace trace, LoopContext loop) {
+    ClientPublisher(ClientConnection connection, Login login, ProtocolTrace protocolTrace, LoopContext loop) {
         this.connection = connection;
         this.login = login;
-        this.trace = trace;
+        this.protocolTrace = protocolTrace;
         this.loop = loop;
         this.source = new MessageSource(ConnectionKind.CLIENT, null);
     }
@@ -56,22 +56,23 @@ final class ClientPublisher implements MessageSender {
     void publish(Message message) {
 
         message.origin(this);
-        MatchCache routes = login.routes();
-        if (Tracing.isAskedFor(message, routes)) {
-            publishTraced(message, routes);
+        MatchCache matchCache = login.matchCache();
+        if (Tracing.isAskedFor(message, matchCache)) {
+            publishTraced(message, matchCache);
         } else {
-            publish(message, routes, null);
+            publish(message, matchCache, null);
         }
     }
 
-    private void publishTraced(Message message, MatchCache routes) {
+    private void publishTraced(Message message, MatchCache matchCache) {
         Tracing tracing = loop.router().tracing();
-        Trace way = tracing.isSampled(message, routes) ? tracing.begin(message, routes, connection.traced()) : null;
-        if (way == null) {
-            publish(tracing.disabled(message), routes, null); // or other servers would trace it
-        } else if (way.isOfAccount() || mayReportTo(way.destination())) {
-            publish(message, routes, way);
-            way.end();
+        Trace trace =
+                tracing.isSampled(message, matchCache) ? tracing.begin(message, matchCache, connection.traced()) : null;
+        if (trace == null) {
+            publish(tracing.disabled(message), matchCache, null); // or other servers would trace it
+        } else if (trace.isOfAccount() || mayReportTo(trace.destination())) {
+            publish(message, matchCache, trace);
+            trace.end();
         }
     }
 
@@ -86,55 +87,55 @@ final class ClientPublisher implements MessageSender {
         return true;
     }
 
-    private void publish(Message message, MatchCache routes, @Nullable Trace way) {
+    private void publish(Message message, MatchCache matchCache, @Nullable Trace trace) {
         byte[] bytes = message.buffer();
         int offset = message.subjectOffset();
         int length = message.subjectLength();
         if (pedantic && !Subjects.isValidPublish(bytes, offset, length)) {
             connection.session().fail(ProtocolError.INVALID_PUBLISH_SUBJECT);
         }
-        boolean goesOn = Router.map(message, routes);
+        boolean goesOn = Router.map(message, matchCache);
         if (message.subjectBuffer() != bytes) {
-            trace.mapped(message, offset, length);
-            if (way != null) {
-                way.mapped(message);
+            protocolTrace.mapped(message, offset, length);
+            if (trace != null) {
+                trace.mapped(message);
             }
         }
-        trace.publishedBody(message);
-        if (goesOn && !isAllowed(message, way)) {
+        protocolTrace.publishedBody(message);
+        if (goesOn && !isAllowed(message, trace)) {
             return;
         }
         connection.session().acknowledge();
-        ResponseWatcher watcher = routes.account().responseWatcher();
+        ResponseWatcher watcher = matchCache.account().responseWatcher();
         if (watcher != null && goesOn) {
             watcher.published(message);
         }
-        int taken = goesOn ? loop.router().publish(message, routes, source, way) : 0;
+        int taken = goesOn ? loop.router().publish(message, matchCache, source, trace) : 0;
         if (taken == 0 && noResponders && message.hasReply()) {
-            answerNoResponders(message, routes);
+            answerNoResponders(message, matchCache);
         }
     }
 
-    private boolean isAllowed(Message message, @Nullable Trace way) {
-        if (!isAllowed(message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), way)) {
+    private boolean isAllowed(Message message, @Nullable Trace trace) {
+        if (!isAllowed(message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), trace)) {
             return false;
         }
         if (message.hasReply() && isReservedReply(message)) {
-            denyReply(message, way);
+            denyReply(message, trace);
             return false;
         }
         return true;
     }
 
-    private boolean isAllowed(byte[] subject, int offset, int length, @Nullable Trace way) {
+    private boolean isAllowed(byte[] subject, int offset, int length, @Nullable Trace trace) {
         byte first = subject[offset];
         if ((first == '_' || first == '$') && isReserved(subject, offset, length)) {
-            denySubject(subject, offset, length, way);
+            denySubject(subject, offset, length, trace);
             return false;
         }
         Permissions permissions = login.permissions();
         if (permissions != null && !login.mayPublish(permissions, subject, offset, length)) {
-            denySubject(subject, offset, length, way);
+            denySubject(subject, offset, length, trace);
             return false;
         }
 
@@ -162,27 +163,27 @@ final class ClientPublisher implements MessageSender {
                 || (length > GATEWAY_REPLY.length && startsWith(bytes, offset, length, GATEWAY_REPLY));
     }
 
-    private void denySubject(byte[] subject, int offset, int length, @Nullable Trace way) {
+    private void denySubject(byte[] subject, int offset, int length, @Nullable Trace trace) {
         String quoted = Subjects.quote(Arrays.copyOfRange(subject, offset, offset + length));
         connection.session().deny(ControlLines.publishDenied(quoted), "Publish Violation - Subject " + quoted);
-        if (way != null) {
-            way.refused("Permissions Violation for Publish to " + quoted);
+        if (trace != null) {
+            trace.refused("Permissions Violation for Publish to " + quoted);
         }
     }
 
-    private void denyReply(Message message, @Nullable Trace way) {
+    private void denyReply(Message message, @Nullable Trace trace) {
         int offset = message.replyOffset();
         String quoted = Subjects.quote(Arrays.copyOfRange(message.buffer(), offset, offset + message.replyLength()));
         connection.session().deny(ControlLines.replyDenied(quoted), "Publish Violation - Reply " + quoted);
-        if (way != null) {
-            way.refused("Permissions Violation for Publish with Reply of " + quoted);
+        if (trace != null) {
+            trace.refused("Permissions Violation for Publish with Reply of " + quoted);
         }
     }
 
     /** The status goes to a plain subscription of the requester itself, to one if several match. */
-    private void answerNoResponders(Message request, MatchCache routes) {
+    private void answerNoResponders(Message request, MatchCache matchCache) {
         Subscription inbox = Router.plainSubscription(
-                connection, request.buffer(), request.replyOffset(), request.replyLength(), routes);
+                connection, request.buffer(), request.replyOffset(), request.replyLength(), matchCache);
         if (inbox != null) {
             ClientMessages.appendNoResponders(connection.staged(), request, inbox.sid());
         }

@@ -41,7 +41,7 @@ final class Login implements Authentication.Peer {
     private @Nullable String nonce;
     private Timers.@Nullable Timer timeout;
     private Account account;
-    private MatchCache routes;
+    private MatchCache matchCache;
     /** The name that a client gave which was rejected: monitoring shows who tried. */
     private volatile @Nullable String refusedName;
     /** The user whose JWT a client has shown that an auth callout has then rejected. */
@@ -61,7 +61,7 @@ final class Login implements Authentication.Peer {
         this.loop = loop;
         this.authentication = new Authentication(this, clients.admission(), loop.timers(), clients.clock());
         this.account = clients.accounts().defaultAccount();
-        this.routes = loop.router().cacheOf(account);
+        this.matchCache = loop.router().cacheOf(account);
     }
 
     /** What the client's port asks of it now. */
@@ -150,7 +150,7 @@ final class Login implements Authentication.Peer {
         }
         bound = true;
         account = target;
-        routes = loop.router().cacheOf(target);
+        matchCache = loop.router().cacheOf(target);
         usePermissions(target.restrict(user.permissions()));
         loop.timers().cancel(timeout);
         session.admitted();
@@ -244,8 +244,8 @@ final class Login implements Authentication.Peer {
     }
 
     /** This loop's way to the receivers of the account. */
-    MatchCache routes() {
-        return routes;
+    MatchCache matchCache() {
+        return matchCache;
     }
 
     /** What the client may do, or null if there are no restrictions. */

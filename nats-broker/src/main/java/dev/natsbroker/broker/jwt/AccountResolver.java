@@ -53,10 +53,10 @@ public final class AccountResolver {
      *
      * @param url where it has the tokens of accounts
      * @param http knows the TLS to use
-     * @param patience how long it may take for one
+     * @param timeout how long it may take for one
      */
-    public static AccountResolver atUrl(URI url, HttpClient.Builder http, Duration patience, ServerLog log) {
-        return new AccountResolver(new AccountUrl(url, http, patience), null, log);
+    public static AccountResolver atUrl(URI url, HttpClient.Builder http, Duration timeout, ServerLog log) {
+        return new AccountResolver(new AccountUrl(url, http, timeout), null, log);
     }
 
     /** Asks nobody: it only keeps the newer tokens of preloaded accounts, until a reload. */
@@ -65,14 +65,14 @@ public final class AccountResolver {
     }
 
     /** Asks other servers. */
-    public static AccountResolver amongServers(ScatterGather surveys, Duration patience, ServerLog log) {
-        return new AccountResolver(new ServerLookup(surveys, patience), null, log);
+    public static AccountResolver amongServers(ScatterGather surveys, Duration timeout, ServerLog log) {
+        return new AccountResolver(new ServerLookup(surveys, timeout), null, log);
     }
 
     /** Asks other servers, and again for accounts that are beyond the limits. */
     public static AccountResolver asCache(
-            ScatterGather surveys, Duration patience, ResolverLimits limits, BrokerClock clock, ServerLog log) {
-        return new AccountResolver(new ServerLookup(surveys, patience), new AccountCache(limits, clock), log);
+            ScatterGather surveys, Duration timeout, ResolverLimits limits, BrokerClock clock, ServerLog log) {
+        return new AccountResolver(new ServerLookup(surveys, timeout), new AccountCache(limits, clock), log);
     }
 
     /** What is found goes into a folder from now on, as far as that takes it, and not into memory. */

@@ -16,16 +16,16 @@ final class AccountUrl implements AccountSource {
     private static final int NOT_FOUND = 404;
 
     private final URI base;
-    private final Duration patience;
+    private final Duration timeout;
     private final HttpClient client;
 
-    /** @param patience how long an answer may take as a whole */
-    AccountUrl(URI url, HttpClient.Builder http, Duration patience) {
+    /** @param timeout how long an answer may take as a whole */
+    AccountUrl(URI url, HttpClient.Builder http, Duration timeout) {
         this.base = URI.create(url.toString().endsWith("/") ? url.toString() : url + "/");
-        this.patience = patience;
+        this.timeout = timeout;
         this.client = http.version(HttpClient.Version.HTTP_1_1)
                 .followRedirects(HttpClient.Redirect.NORMAL)
-                .connectTimeout(patience)
+                .connectTimeout(timeout)
                 .build();
     }
 
@@ -66,9 +66,9 @@ final class AccountUrl implements AccountSource {
                 client.sendAsync(HttpRequest.newBuilder(uri).build(), answer -> new LimitedText());
         // The request's own timeout would end with the headers. Whoever cancels the exchange also closes its
         // connection.
-        CompletableFuture.delayedExecutor(patience.toNanos(), TimeUnit.NANOSECONDS)
+        CompletableFuture.delayedExecutor(timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .execute(() -> exchange.cancel(true));
         return exchange.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                exchange.isCancelled() ? new IOException("no answer within " + patience.toMillis() + " ms") : failure));
+                exchange.isCancelled() ? new IOException("no answer within " + timeout.toMillis() + " ms") : failure));
     }
 }

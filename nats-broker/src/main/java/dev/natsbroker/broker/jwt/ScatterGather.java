@@ -12,5 +12,5 @@ public interface ScatterGather {
      *
      * @return the first answer that is useful; empty if none is, or not in time
      */
-    CompletionStage<byte[]> askAll(String account, String subject, Duration patience, Predicate<byte[]> isUseful);
+    CompletionStage<byte[]> askAll(String account, String subject, Duration timeout, Predicate<byte[]> isUseful);
 }

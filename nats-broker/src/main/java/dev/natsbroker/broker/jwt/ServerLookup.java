@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 /** Asks whoever knows accounts in the system account: other servers, or a client that offers the same service. */
 final class ServerLookup implements AccountSource {
     private final ScatterGather surveys;
-    private final Duration patience;
+    private final Duration timeout;
     private volatile @Nullable String systemAccount;
 
-    ServerLookup(ScatterGather surveys, Duration patience) {
+    ServerLookup(ScatterGather surveys, Duration timeout) {
         this.surveys = surveys;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     @Override
@@ -35,7 +35,7 @@ final class ServerLookup implements AccountSource {
         String system = systemAccount;
         return system == null
                 ? CompletableFuture.completedFuture("")
-                : surveys.askAll(system, "$SYS.REQ.ACCOUNT." + account + ".CLAIMS.LOOKUP", patience, isUseful)
+                : surveys.askAll(system, "$SYS.REQ.ACCOUNT." + account + ".CLAIMS.LOOKUP", timeout, isUseful)
                         .thenApply(ServerLookup::text)
                         .toCompletableFuture();
     }

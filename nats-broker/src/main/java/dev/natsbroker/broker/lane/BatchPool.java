@@ -22,32 +22,32 @@ final class BatchPool {
 
     /** The parcel that is being filled, or a new one. */
     MessageBatch open() {
-        MessageBatch parcel = current;
-        if (parcel == null) {
-            parcel = spare.getAndSet(null);
-            if (parcel == null) {
-                parcel = secondSpare.getAndSet(null);
+        MessageBatch messageBatch = current;
+        if (messageBatch == null) {
+            messageBatch = spare.getAndSet(null);
+            if (messageBatch == null) {
+                messageBatch = secondSpare.getAndSet(null);
             }
-            if (parcel == null) {
-                parcel = new MessageBatch(intake, this);
+            if (messageBatch == null) {
+                messageBatch = new MessageBatch(intake, this);
             }
-            current = parcel;
+            current = messageBatch;
         }
-        return parcel;
+        return messageBatch;
     }
 
     /** Gives away the parcel that was filled, or null. */
     @Nullable
     MessageBatch close() {
-        MessageBatch parcel = current;
+        MessageBatch messageBatch = current;
         current = null;
-        return parcel;
+        return messageBatch;
     }
 
     /** The lane has emptied a parcel, which can be filled again. */
-    void giveBack(MessageBatch parcel) {
-        if (!spare.compareAndSet(null, parcel)) {
-            secondSpare.set(parcel);
+    void giveBack(MessageBatch messageBatch) {
+        if (!spare.compareAndSet(null, messageBatch)) {
+            secondSpare.set(messageBatch);
         }
     }
 }

@@ -31,7 +31,7 @@ public final class LaneIntake implements BatchedOutput {
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Lane lane;
-    private final PerThreadSlots<BatchPool> desks;
+    private final PerThreadSlots<BatchPool> batchPools;
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicLong waitingMessages = new AtomicLong();
     private final long waitingBytesMax;
@@ -60,7 +60,7 @@ public final class LaneIntake implements BatchedOutput {
             BiConsumer<LaneReceiver, Throwable> onFailure,
             UnaryOperator<LaneReceiver> interceptor) {
         this.lane = lane;
-        this.desks = new PerThreadSlots<>(() -> new BatchPool(this));
+        this.batchPools = new PerThreadSlots<>(() -> new BatchPool(this));
         this.waitingMessagesMax = waitingMessagesMax;
         this.waitingBytesMax = waitingBytesMax;
         this.onFailure = onFailure;
@@ -86,29 +86,29 @@ public final class LaneIntake implements BatchedOutput {
 
     @Override
     public void flush(DeliveryBatch batch) {
-        MessageBatch parcel = desks.at(batch.index()).close();
-        if (parcel != null) {
-            waitingBytes.addAndGet(parcel.bytes());
-            waitingMessages.addAndGet(parcel.count());
-            lane.executeSoon(parcel);
+        MessageBatch messageBatch = batchPools.at(batch.index()).close();
+        if (messageBatch != null) {
+            waitingBytes.addAndGet(messageBatch.bytes());
+            waitingMessages.addAndGet(messageBatch.count());
+            lane.executeSoon(messageBatch);
         }
     }
 
     private void add(LaneReceiver receiver, Message message, DeliveryBatch batch) {
-        BatchPool desk = desks.at(batch.index());
-        if (desk.isClear()) {
+        BatchPool batchPool = batchPools.at(batch.index());
+        if (batchPool.isClear()) {
             batch.touchElsewhere(this);
         }
-        MessageBatch parcel = desk.open();
-        long bytes = waitingBytes.get() + parcel.bytes();
+        MessageBatch messageBatch = batchPool.open();
+        long bytes = waitingBytes.get() + messageBatch.bytes();
         if (slow) {
             batch.askToStall(SLOW_NANOS);
         } else if (bytes > STALL_BYTES) {
             batch.askToStall(STALL_NANOS);
         }
         boolean refuse = bytes + message.bodyLength() > waitingBytesMax
-                || waitingMessages.get() + parcel.count() >= waitingMessagesMax;
-        parcel.add(receiver, message, refuse);
+                || waitingMessages.get() + messageBatch.count() >= waitingMessagesMax;
+        messageBatch.add(receiver, message, refuse);
     }
 
     /** Called on the lane. */

@@ -21,7 +21,7 @@ final class MessageBatch implements Runnable {
     private static final int REFUSED = -1;
 
     private final LaneIntake intake;
-    private final BatchPool desk;
+    private final BatchPool batchPool;
     private final Message view = new Message();
     private byte[] bytes = new byte[FIRST_BYTES];
     private int length;
@@ -33,9 +33,9 @@ final class MessageBatch implements Runnable {
 
     private int count;
 
-    MessageBatch(LaneIntake intake, BatchPool desk) {
+    MessageBatch(LaneIntake intake, BatchPool batchPool) {
         this.intake = intake;
-        this.desk = desk;
+        this.batchPool = batchPool;
     }
 
     int bytes() {
@@ -70,9 +70,9 @@ final class MessageBatch implements Runnable {
         length += size;
     }
 
-    private void ensure(int room) {
-        if (bytes.length - length < room) {
-            bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, length + room));
+    private void ensure(int space) {
+        if (bytes.length - length < space) {
+            bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, length + space));
         }
         if ((count + 1) * FIELDS > fields.length) {
             fields = Arrays.copyOf(fields, fields.length * 2);
@@ -100,7 +100,7 @@ final class MessageBatch implements Runnable {
         length = 0;
         intake.emptied(done, messages);
         if (bytes.length <= KEPT_BYTES_MAX) {
-            desk.giveBack(this);
+            batchPool.giveBack(this);
         }
     }
 }

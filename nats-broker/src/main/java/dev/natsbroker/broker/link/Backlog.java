@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Watches over what waits for one peer: while it grows publishers are slowed down, and beyond {@code max_pending}, or when memory
- * gets scarce, the connection ends. Owned by the link's event loop, but for {@link #hasRoom} and {@link #outOfMemory}.
+ * gets scarce, the connection ends. Owned by the link's event loop, but for {@link #hasSpace} and {@link #outOfMemory}.
  */
 final class Backlog {
     /** A peer with more than this waiting makes its publishers pause shortly, so that queues stay in the cache. */
@@ -29,7 +29,7 @@ final class Backlog {
     }
 
     /** Whether a publisher may add more to {@code stagedBytes}; on the publisher's thread. */
-    boolean hasRoom(long stagedBytes, DeliveryBatch batch) {
+    boolean hasSpace(long stagedBytes, DeliveryBatch batch) {
         long pending = queue.pendingBytes() + stagedBytes;
         LinkLimits limits = link.limits();
         if (pending < SOFT_PENDING && pending <= limits.maxPending()) {

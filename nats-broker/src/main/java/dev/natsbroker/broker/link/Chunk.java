@@ -44,7 +44,7 @@ public final class Chunk {
         return new Chunk(allocator.directBuffer(capacity, capacity));
     }
 
-    int room() {
+    int space() {
         return view.limit() - length;
     }
 

@@ -59,7 +59,7 @@ public final class CrossLoopDelivery {
             List<Parcel> parcels = byLoop[i];
             if (parcels != null) {
                 byLoop[i] = null;
-                CrossLoopDelivery target = loops[i].handOver();
+                CrossLoopDelivery target = loops[i].crossLoop();
                 target.incoming.add(parcels);
                 if (!loops[i].tryExecute(target::receive)) {
                     target.discard(); // the broker is stopping: nobody else will look there again

@@ -18,8 +18,8 @@ public final class LanePublisher implements AccountPublishers {
 
     /** A publisher for one more thread, which becomes one of {@code threads}. */
     public LanePublisher(PublishingThreads threads, RandomGenerator random) {
-        CrossLoopDelivery handOver = threads.add();
-        this.batch = new DeliveryBatch(handOver.number(), handOver::send);
+        CrossLoopDelivery crossLoop = threads.add();
+        this.batch = new DeliveryBatch(crossLoop.number(), crossLoop::send);
         this.router = new Router(batch, random);
     }
 

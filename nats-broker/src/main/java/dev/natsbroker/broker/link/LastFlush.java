@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class LastFlush {
     /** How long the socket may take nothing. */
-    private static final long PATIENCE_SECONDS = 2;
+    private static final long TIMEOUT_SECONDS = 2;
 
     private final ChannelHandlerContext context;
     private final OutboundQueue outbound;
@@ -35,7 +35,7 @@ final class LastFlush {
             return;
         }
         long sent = outbound.sentBytes(channel);
-        Future<?> next = channel.eventLoop().schedule(() -> closeUnlessMore(sent), PATIENCE_SECONDS, TimeUnit.SECONDS);
+        Future<?> next = channel.eventLoop().schedule(() -> closeUnlessMore(sent), TIMEOUT_SECONDS, TimeUnit.SECONDS);
         channel.closeFuture().addListener(closed -> next.cancel(false));
     }
 

@@ -39,7 +39,7 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
     private final SpareChunks spareChunks;
     private final LoopCounters counters = new LoopCounters();
     private final PublishingThreads publishingThreads;
-    private final CrossLoopDelivery handOver;
+    private final CrossLoopDelivery crossLoop;
     private final Router router;
     private final Timers timers;
     private final OutboundMemory outboundMemory;
@@ -63,8 +63,8 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
         this.spareChunks = new SpareChunks(allocator, ProcessMemory.directMax() / SPARE_SHARE / siblings.length);
         this.publishingThreads = publishingThreads;
         this.outboundMemory = outboundMemory;
-        this.handOver = publishingThreads.add();
-        this.router = new Router(new DeliveryBatch(handOver.number(), handOver::send), random);
+        this.crossLoop = publishingThreads.add();
+        this.router = new Router(new DeliveryBatch(crossLoop.number(), crossLoop::send), random);
         this.timers = new Timers(clock, new Timers.Wakeup() {
             @Override
             public void execute(Runnable task) {
@@ -151,7 +151,7 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
                 sibling.tryExecute(() -> {
                     if (missing.decrementAndGet() == 0) {
                         tryExecute(() -> {
-                            handOver.receive();
+                            crossLoop.receive();
                             task.run();
                         });
                     }
@@ -162,7 +162,7 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
 
     /** Frees what the loop still holds after its thread has ended. */
     public void discard() {
-        handOver.discard();
+        crossLoop.discard();
         spareChunks.discard();
         gatheringWrites.discard();
     }
@@ -237,8 +237,8 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
     }
 
     /** The way from this loop to the others. */
-    public CrossLoopDelivery handOver() {
-        return handOver;
+    public CrossLoopDelivery crossLoop() {
+        return crossLoop;
     }
 
     /** All threads that publish. */

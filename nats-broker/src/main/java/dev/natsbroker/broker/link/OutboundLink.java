@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The way out to one peer, a client or another server: what publishing threads have staged for it, what waits for its socket, and what
  * happens when it does not read. What the bytes mean is its owner's business.
  *
- * <p>A message goes out like this: {@link #staging} → {@link #hasRoom} → {@link #begin} → the owner writes it → {@link #flush} at the end of
+ * <p>A message goes out like this: {@link #staging} → {@link #hasSpace} → {@link #begin} → the owner writes it → {@link #flush} at the end of
  * the batch.
  *
  * <p>Owned by its event loop. Other threads that publish call the methods that take a {@link DeliveryBatch}; these touch only what belongs
@@ -83,8 +83,8 @@ public final class OutboundLink implements BatchedOutput {
     }
 
     /** Whether the peer may get more; asks the publisher to pause if the peer is slow, and ends the connection if it is too slow. */
-    public boolean hasRoom(Staging target, DeliveryBatch batch) {
-        return backlog.hasRoom(target.bytes(), batch);
+    public boolean hasSpace(Staging target, DeliveryBatch batch) {
+        return backlog.hasSpace(target.bytes(), batch);
     }
 
     /** Something is about to be written to {@code target}. */
@@ -111,7 +111,7 @@ public final class OutboundLink implements BatchedOutput {
     @Override
     public void flush(DeliveryBatch batch) {
         if (batch != loop.batch()) {
-            loop.publishingThreads().handOver(batch.index()).add(this, remote.at(batch.index()));
+            loop.publishingThreads().crossLoop(batch.index()).add(this, remote.at(batch.index()));
             return;
         }
         enqueueAnnouncements();
@@ -230,7 +230,7 @@ public final class OutboundLink implements BatchedOutput {
     }
 
     /** How much a sender that can wait may add now; the other half of {@code max_pending} is left to those that cannot. */
-    public long roomBytes() {
+    public long spaceBytes() {
         return limits.maxPending() / 2 - queue.pendingBytes();
     }
 

@@ -37,7 +37,7 @@ final class OutboundQueue {
         }
         queuedBytes += bytes;
         Chunk tail = last;
-        if (tail != null && chunks.next == null && tail.room() >= chunks.length()) {
+        if (tail != null && chunks.next == null && tail.space() >= chunks.length()) {
             tail.append(chunks); // what waits in small pieces would take many times its size
             return;
         }

@@ -10,7 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class PublishingThreads {
     private final LoopContext[] loops;
-    private final List<CrossLoopDelivery> handOvers = new CopyOnWriteArrayList<>();
+    private final List<CrossLoopDelivery> crossLoopDeliveries = new CopyOnWriteArrayList<>();
     private final ReentrantLock adding = new ReentrantLock();
 
     /** @param loops the contexts of the event loops by number, each once it is made */
@@ -22,8 +22,8 @@ public final class PublishingThreads {
     CrossLoopDelivery add() {
         adding.lock();
         try {
-            CrossLoopDelivery added = new CrossLoopDelivery(handOvers.size(), loops);
-            handOvers.add(added);
+            CrossLoopDelivery added = new CrossLoopDelivery(crossLoopDeliveries.size(), loops);
+            crossLoopDeliveries.add(added);
             return added;
         } finally {
             adding.unlock();
@@ -31,7 +31,7 @@ public final class PublishingThreads {
     }
 
     /** The way from the thread with this number to the loops. */
-    CrossLoopDelivery handOver(int number) {
-        return handOvers.get(number);
+    CrossLoopDelivery crossLoop(int number) {
+        return crossLoopDeliveries.get(number);
     }
 }

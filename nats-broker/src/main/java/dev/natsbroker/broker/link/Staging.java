@@ -102,7 +102,7 @@ public final class Staging {
 
     private Chunk chunkFor(int needed) {
         Chunk chunk = last;
-        return chunk != null && chunk.room() >= needed ? chunk : addChunk(needed);
+        return chunk != null && chunk.space() >= needed ? chunk : addChunk(needed);
     }
 
     private Chunk addChunk(int needed) {

@@ -14,7 +14,7 @@ public final class DeliveryBatch {
     private static final int FEW_RECEIVERS = 4;
 
     private final int index;
-    private final Runnable handOver;
+    private final Runnable crossLoop;
     private final List<BatchedOutput> touched = new ArrayList<>();
     private final List<BatchedOutput> touchedElsewhere = new ArrayList<>();
     private long stallNanos;
@@ -23,11 +23,11 @@ public final class DeliveryBatch {
     /**
      * A batch of the thread number {@code index}; numbers are unique within a broker and start at 0.
      *
-     * @param handOver passes on what receivers of other threads gave to it in their flush
+     * @param crossLoop passes on what receivers of other threads gave to it in their flush
      */
-    public DeliveryBatch(int index, Runnable handOver) {
+    public DeliveryBatch(int index, Runnable crossLoop) {
         this.index = index;
-        this.handOver = handOver;
+        this.crossLoop = crossLoop;
     }
 
     /** The number of the owner thread. */
@@ -76,7 +76,7 @@ public final class DeliveryBatch {
     public void flush() {
         if (!touchedElsewhere.isEmpty()) {
             flushAll(touchedElsewhere);
-            handOver.run();
+            crossLoop.run();
         }
         flushAll(touched);
     }

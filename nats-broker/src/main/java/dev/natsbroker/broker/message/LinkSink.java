@@ -23,7 +23,7 @@ public interface LinkSink extends MessageSink {
     }
 
     /** What would keep {@code message} from going this way, or null; asked for traces, and before a queue group is left to it. */
-    default @Nullable DeliveryDenial obstacleTo(Message message) {
+    default @Nullable DeliveryDenial denialOf(Message message) {
         return null;
     }
 

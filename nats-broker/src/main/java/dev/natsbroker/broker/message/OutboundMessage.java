@@ -125,9 +125,9 @@ public final class OutboundMessage {
         return this;
     }
 
-    private void ensure(int room) {
-        if (bytes.length - length < room) {
-            bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, length + room));
+    private void ensure(int space) {
+        if (bytes.length - length < space) {
+            bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, length + space));
         }
     }
 }

@@ -13,7 +13,7 @@ final class AccountHops {
     /** Longer ways are loops that were not noticed in the configuration. */
     private static final int DEPTH_MAX = 8;
 
-    private final List<Crossing> crossings = new ArrayList<>();
+    private final List<Crossing> hops = new ArrayList<>();
     private int depth;
 
     /** One message on its way, used again for later ones. */
@@ -51,10 +51,10 @@ final class AccountHops {
 
     /** Begins; {@link #end} has to follow. */
     Crossing begin(String account) {
-        if (depth == crossings.size()) {
-            crossings.add(new Crossing());
+        if (depth == hops.size()) {
+            hops.add(new Crossing());
         }
-        Crossing next = crossings.get(depth++);
+        Crossing next = hops.get(depth++);
         next.account = account;
         next.firstAccount = null;
         next.batchReply = null;
@@ -72,6 +72,6 @@ final class AccountHops {
 
     /** The message that crosses now. */
     Crossing current() {
-        return crossings.get(depth - 1);
+        return hops.get(depth - 1);
     }
 }

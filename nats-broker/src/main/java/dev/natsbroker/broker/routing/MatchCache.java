@@ -76,8 +76,8 @@ public final class MatchCache {
         misses++;
         // The generations were read before the match: a change in between makes the route outdated, never wrong for
         // long.
-        Receivers found =
-                new Receivers(bytes, offset, key, prefix, hash, literal, wildcard, interest.match(bytes, offset, length));
+        Receivers found = new Receivers(
+                bytes, offset, key, prefix, hash, literal, wildcard, interest.match(bytes, offset, length));
         table[slot] = found;
         return found;
     }
@@ -114,10 +114,12 @@ public final class MatchCache {
     /** The numbers of receivers of the subjects that are cached and still valid. */
     public IntSummaryStatistics fanouts() {
         IntSummaryStatistics fanouts = new IntSummaryStatistics();
-        for (Receivers route : table) {
-            if (route != null
-                    && route.isCurrent(interest.literalGeneration(route.hash()), interest.wildcardGeneration())) {
-                fanouts.accept(route.matches().plainCount() + route.matches().groupCount());
+        for (Receivers receivers : table) {
+            if (receivers != null
+                    && receivers.isCurrent(
+                            interest.literalGeneration(receivers.hash()), interest.wildcardGeneration())) {
+                fanouts.accept(
+                        receivers.matches().plainCount() + receivers.matches().groupCount());
             }
         }
         return fanouts;

@@ -80,14 +80,14 @@ final class RemoteDelivery {
     }
 
     /** The same without a trace. If only one other server or account listens, there is nothing to choose or to collect. */
-    int deliver(Message message, Receivers route, MessageSource source) {
-        AccountBridge bridge = route.onlyBridge();
+    int deliver(Message message, Receivers receivers, MessageSource source) {
+        AccountBridge bridge = receivers.onlyBridge();
         if (bridge != null) {
             return bridge.cross(message, source, router, null);
         }
-        LinkSink link = route.onlyLink();
+        LinkSink link = receivers.onlyLink();
         if (link == null) {
-            return deliver(message, route.matches(), source, null);
+            return deliver(message, receivers.matches(), source, null);
         }
         boolean isTaken = link != source.skipped()
                 && link.takesFrom(source, false)
@@ -203,7 +203,7 @@ final class RemoteDelivery {
 
     /** A server that may not have the message would take the turn of the whole group. */
     private static boolean isReachable(Subscription member, Message message) {
-        return !(member.sink() instanceof LinkSink link) || link.obstacleTo(message) == null;
+        return !(member.sink() instanceof LinkSink link) || link.denialOf(message) == null;
     }
 
     private boolean offerMember(Message message, Subscription member, byte[] queue) {

@@ -15,24 +15,25 @@ import org.jspecify.annotations.Nullable;
 /** Publishes to the subscribers of an account by a router. Owned by the router's thread. */
 public final class RoutedPublisher implements Publisher {
     private final Router router;
-    private final MatchCache routes;
+    private final MatchCache matchCache;
     private final LongSupplier stallNanos;
 
     /** @param stallNanos how long receivers have asked publishers to pause since it was asked last */
     public RoutedPublisher(Router router, Account account, LongSupplier stallNanos) {
         this.router = router;
-        this.routes = router.cacheOf(account);
+        this.matchCache = router.cacheOf(account);
         this.stallNanos = stallNanos;
     }
 
     @Override
     public int publish(OutboundMessage message) {
-        return router.publish(message.view(), routes, MessageSource.SYSTEM);
+        return router.publish(message.view(), matchCache, MessageSource.SYSTEM);
     }
 
     @Override
     public void showToClients(byte[] subject, Supplier<OutboundMessage> message) {
-        Matches<Subscription> matches = routes.find(subject, 0, subject.length).matches();
+        Matches<Subscription> matches =
+                matchCache.find(subject, 0, subject.length).matches();
         OutboundMessage made = null;
         for (int i = 0; i < matches.plainCount(); i++) {
             MessageSink sink = matches.plain(i).sink();
@@ -45,22 +46,23 @@ public final class RoutedPublisher implements Publisher {
 
     @Override
     public boolean hasInterest(byte[] subject, int offset, int length) {
-        return Router.hasInterest(subject, offset, length, routes);
+        return Router.hasInterest(subject, offset, length, matchCache);
     }
 
     @Override
     public boolean hasInterest(byte[] subject, byte[] queue) {
-        return Router.hasInterest(subject, queue, routes);
+        return Router.hasInterest(subject, queue, matchCache);
     }
 
     @Override
     public boolean hasLiteralInterest(byte[] subject, byte @Nullable [] queue) {
-        return LiteralInterest.exists(routes.find(subject, 0, subject.length).matches(), subject, queue);
+        return LiteralInterest.exists(
+                matchCache.find(subject, 0, subject.length).matches(), subject, queue);
     }
 
     @Override
     public @Nullable BooleanSupplier interestBehind(byte[] reply) {
-        return RequesterInterest.behind(reply, routes, router);
+        return RequesterInterest.behind(reply, matchCache, router);
     }
 
     @Override

@@ -25,9 +25,9 @@ public final class Router {
 
     private final DeliveryBatch batch;
     private final RandomGenerator random;
-    private final RemoteDelivery wide;
+    private final RemoteDelivery remote;
     private final Tracing tracing;
-    private final AccountHops crossings = new AccountHops();
+    private final AccountHops hops = new AccountHops();
     private final ReadTime time = new ReadTime();
     private final Map<Account, MatchCache> caches = new IdentityHashMap<>();
 
@@ -35,7 +35,7 @@ public final class Router {
     public Router(DeliveryBatch batch, RandomGenerator random) {
         this.batch = batch;
         this.random = random;
-        this.wide = new RemoteDelivery(this, batch, random);
+        this.remote = new RemoteDelivery(this, batch, random);
         this.tracing = new Tracing(this, random);
     }
 
@@ -50,8 +50,8 @@ public final class Router {
     }
 
     /** The messages that this thread takes into other accounts. */
-    AccountHops crossings() {
-        return crossings;
+    AccountHops hops() {
+        return hops;
     }
 
     /** The time of this thread's messages. */
@@ -80,8 +80,8 @@ public final class Router {
      *
      * @return whether the message goes on; if not, the mappings drop it, and its subject is empty
      */
-    public static boolean map(Message message, MatchCache routes) {
-        MappingTable mappings = routes.account().mappings();
+    public static boolean map(Message message, MatchCache matchCache) {
+        MappingTable mappings = matchCache.account().mappings();
         if (mappings == null) {
             return true;
         }
@@ -97,17 +97,18 @@ public final class Router {
     /**
      * Delivers {@code message} to the receivers of its subject.
      *
-     * @param routes this thread's cache for the publisher's account
+     * @param matchCache this thread's cache for the publisher's account
      * @return how many receivers took it
      */
-    public int publish(Message message, MatchCache routes, MessageSource source) {
-        Receivers route = routes.find(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
-        Matches<Subscription> matches = route.matches();
-        if (source.isForGroupsOnly() || (source == MessageSource.SERVICE_IMPORT && route.isImported())) {
-            return wide.deliver(message, matches, source, null);
+    public int publish(Message message, MatchCache matchCache, MessageSource source) {
+        Receivers receivers =
+                matchCache.find(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
+        Matches<Subscription> matches = receivers.matches();
+        if (source.isForGroupsOnly() || (source == MessageSource.SERVICE_IMPORT && receivers.isImported())) {
+            return remote.deliver(message, matches, source, null);
         }
-        if (!route.isLocal()) {
-            return wide.deliver(message, route, source);
+        if (!receivers.isLocal()) {
+            return remote.deliver(message, receivers, source);
         }
         MessageSink skipped = source.skipped();
         int taken = 0;
@@ -126,16 +127,17 @@ public final class Router {
     }
 
     /** The same for a message that may have a trace. */
-    public int publish(Message message, MatchCache routes, MessageSource source, @Nullable Trace trace) {
+    public int publish(Message message, MatchCache matchCache, MessageSource source, @Nullable Trace trace) {
         if (trace == null) {
-            return publish(message, routes, source);
+            return publish(message, matchCache, source);
         }
-        Receivers route = routes.find(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
-        return wide.deliver(
+        Receivers receivers =
+                matchCache.find(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
+        return remote.deliver(
                 message,
-                route.matches(),
+                receivers.matches(),
                 source,
-                new TracedDelivery(trace, routes.account().name(), source, batch));
+                new TracedDelivery(trace, matchCache.account().name(), source, batch));
     }
 
     /** A random member gets the message; if it does not take it, the next one is asked, until all were. */
@@ -158,8 +160,8 @@ public final class Router {
     }
 
     /** Whether anybody listens to the subject. */
-    public static boolean hasInterest(byte[] subject, int offset, int length, MatchCache routes) {
-        Matches<Subscription> matches = routes.find(subject, offset, length).matches();
+    public static boolean hasInterest(byte[] subject, int offset, int length, MatchCache matchCache) {
+        Matches<Subscription> matches = matchCache.find(subject, offset, length).matches();
         return matches.groupCount() > 0 || hasPlainListener(matches);
     }
 
@@ -173,8 +175,9 @@ public final class Router {
     }
 
     /** Whether a member of {@code queue} listens to the subject. */
-    public static boolean hasInterest(byte[] subject, byte[] queue, MatchCache routes) {
-        Matches<Subscription> matches = routes.find(subject, 0, subject.length).matches();
+    public static boolean hasInterest(byte[] subject, byte[] queue, MatchCache matchCache) {
+        Matches<Subscription> matches =
+                matchCache.find(subject, 0, subject.length).matches();
         for (int g = 0; g < matches.groupCount(); g++) {
             if (Arrays.equals(matches.queue(g), queue)) {
                 return true;
@@ -185,8 +188,8 @@ public final class Router {
 
     /** The first plain subscription of {@code sink} that receives {@code subject}, or null. */
     public static @Nullable Subscription plainSubscription(
-            MessageSink sink, byte[] subject, int offset, int length, MatchCache routes) {
-        Matches<Subscription> matches = routes.find(subject, offset, length).matches();
+            MessageSink sink, byte[] subject, int offset, int length, MatchCache matchCache) {
+        Matches<Subscription> matches = matchCache.find(subject, offset, length).matches();
         for (int i = 0, n = matches.plainCount(); i < n; i++) {
             Subscription subscription = matches.plain(i);
             if (subscription.sink() == sink && !subscription.isClosed()) {

@@ -69,9 +69,9 @@ public final class ServiceImport implements AccountBridge {
 
     @Override
     public int cross(Message request, MessageSource source, Router router, @Nullable Trace trace) {
-        AccountHops crossings = router.crossings();
+        AccountHops hops = router.hops();
         boolean isOfOtherServer = source.kind() == ConnectionKind.ROUTE || source.kind() == ConnectionKind.GATEWAY;
-        if (isOfOtherServer || !crossings.mayBegin()) {
+        if (isOfOtherServer || !hops.mayBegin()) {
             return 0; // the server that the requester is connected to has done it
         }
         // First, since publishing uses the batch's space for subjects. Not for the server's own messages: a metric
@@ -79,7 +79,7 @@ public final class ServiceImport implements AccountBridge {
         if (latency != null && !request.hasReply() && source.kind() != ConnectionKind.SYSTEM) {
             latency.refuse(request, info.json(request.origin(), null), router);
         }
-        byte[] subject = router.batch().subjectSpace(subjects.roomFor(request.subjectLength()));
+        byte[] subject = router.batch().subjectSpace(subjects.spaceFor(request.subjectLength()));
         int length = subjects.map(request.subjectBuffer(), request.subjectOffset(), request.subjectLength(), subject);
         // A request enters the account of the service as if a client had published it there.
         MappingTable mappings = exporter.mappings();
@@ -110,15 +110,15 @@ public final class ServiceImport implements AccountBridge {
     }
 
     private int send(Message request, byte[] subject, int length, Router router, @Nullable Trace trace) {
-        AccountHops crossings = router.crossings();
-        AccountHops.@Nullable Crossing before = crossings.isUnderWay() ? crossings.current() : null;
+        AccountHops hops = router.hops();
+        AccountHops.@Nullable Crossing before = hops.isUnderWay() ? hops.current() : null;
         boolean isAnswered = request.hasReply() && (trace == null || !trace.isOnly());
 
         ServiceLatency.@Nullable Measurement measurement =
                 !isAnswered || latency == null ? null : latency.begin(request, info.json(request.origin(), null));
         long expected =
                 isAnswered ? responses.expect(request, importer, terms, measurement, router) : OpenRequests.NONE;
-        AccountHops.Crossing crossing = crossings.begin(exporter.name());
+        AccountHops.Crossing crossing = hops.begin(exporter.name());
         try {
             // Not the subject that a stored message is shown under: the importer chooses that, and JetStream would act
             // on it.
@@ -137,7 +137,7 @@ public final class ServiceImport implements AccountBridge {
             }
             return taken;
         } finally {
-            crossings.end();
+            hops.end();
         }
     }
 

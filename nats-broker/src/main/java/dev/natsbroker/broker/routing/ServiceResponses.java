@@ -183,7 +183,7 @@ public final class ServiceResponses implements AccountBridge {
     @Override
     public int cross(Message response, MessageSource source, Router router, @Nullable Trace trace) {
         long number = numberOf(response.subjectBuffer(), response.subjectOffset(), response.subjectLength());
-        OpenRequest request = number < 0 || !router.crossings().mayBegin() ? null : open.take(number);
+        OpenRequest request = number < 0 || !router.hops().mayBegin() ? null : open.take(number);
         if (request == null) {
             return 0;
         }
@@ -206,7 +206,7 @@ public final class ServiceResponses implements AccountBridge {
         Account requester = request.requester;
         ServiceLatency.Measurement measurement = request.measurement;
         boolean isLast = request.terms.isSingle() || response.bodyLength() == 0;
-        AccountHops.Crossing crossing = router.crossings().begin(requester.name());
+        AccountHops.Crossing crossing = router.hops().begin(requester.name());
         try {
             int length = request.replyLength;
             byte[] inbox = crossing.keepSubject(request.reply, length);
@@ -219,12 +219,12 @@ public final class ServiceResponses implements AccountBridge {
             }
             return publishTo(inbox, length, response, router.cacheOf(requester), router);
         } finally {
-            router.crossings().end();
+            router.hops().end();
         }
     }
 
     /** A response changes only its subject, so it is not copied. */
-    private static int publishTo(byte[] inbox, int length, Message response, MatchCache routes, Router router) {
+    private static int publishTo(byte[] inbox, int length, Message response, MatchCache matchCache, Router router) {
         byte[] own = response.subjectBuffer();
         int ownOffset = response.subjectOffset();
         int ownLength = response.subjectLength();
@@ -233,7 +233,7 @@ public final class ServiceResponses implements AccountBridge {
         // The requester chooses the reply subject: a service there must not take the responder for its client.
         response.origin(null);
         try {
-            return router.publish(response, routes, MessageSource.SERVICE_IMPORT);
+            return router.publish(response, matchCache, MessageSource.SERVICE_IMPORT);
         } finally {
             response.reroute(own, ownOffset, ownLength);
             response.origin(responder);

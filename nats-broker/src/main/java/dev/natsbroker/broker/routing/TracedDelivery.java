@@ -63,9 +63,9 @@ record TracedDelivery(Trace trace, String account, MessageSource source, Deliver
         if (client == null) {
             return !trace.isOnly() && sink.deliver(message, receiver, batch);
         }
-        DeliveryDenial obstacle = deliver(message, receiver);
-        trace.delivered(client, owner, shown, obstacle);
-        return obstacle == null;
+        DeliveryDenial denial = deliver(message, receiver);
+        trace.delivered(client, owner, shown, denial);
+        return denial == null;
     }
 
     private @Nullable DeliveryDenial deliver(Message message, Subscription receiver) {
@@ -76,7 +76,9 @@ record TracedDelivery(Trace trace, String account, MessageSource source, Deliver
         if (receiver.sink().denies(message, receiver)) {
             return DeliveryDenial.SUBSCRIPTION_DENIES;
         }
-        return trace.isOnly() || receiver.sink().deliver(message, receiver, batch) ? null : DeliveryDenial.CONNECTION_CLOSED;
+        return trace.isOnly() || receiver.sink().deliver(message, receiver, batch)
+                ? null
+                : DeliveryDenial.CONNECTION_CLOSED;
     }
 
     /** Returns whether the other server takes the message. */
@@ -87,17 +89,17 @@ record TracedDelivery(Trace trace, String account, MessageSource source, Deliver
         TracedConnection server = Objects.requireNonNull(link.traced());
         String hop = trace.nextHop();
         Message onward = withHop(message, hop);
-        DeliveryDenial obstacle =
-                trace.isOnly() && !server.takesTraces() ? DeliveryDenial.WOULD_BE_DELIVERED : link.obstacleTo(onward);
-        if (obstacle == null && !link.forward(onward, source, queues, batch)) {
-            obstacle = DeliveryDenial.CONNECTION_CLOSED;
+        DeliveryDenial denial =
+                trace.isOnly() && !server.takesTraces() ? DeliveryDenial.WOULD_BE_DELIVERED : link.denialOf(onward);
+        if (denial == null && !link.forward(onward, source, queues, batch)) {
+            denial = DeliveryDenial.CONNECTION_CLOSED;
         }
         trace.forwarded(
                 server,
                 server.kind() == ConnectionKind.LEAF ? account : "",
                 hop,
-                obstacle == null && !server.takesTraces() ? DeliveryDenial.TRACE_ENDS : obstacle);
-        return obstacle == null;
+                denial == null && !server.takesTraces() ? DeliveryDenial.TRACE_ENDS : denial);
+        return denial == null;
     }
 
     /** The trace ends here: the leaf node would report in the account that imports, to a subject that a stranger has chosen. */
@@ -105,14 +107,14 @@ record TracedDelivery(Trace trace, String account, MessageSource source, Deliver
         StreamImport imported = shadow.imported();
         LinkSink link = shadow.link();
         Message there = disabled(export(message, imported));
-        DeliveryDenial obstacle = link.obstacleTo(there);
-        if (obstacle == null && !trace.isOnly() && !link.forward(there, source, queues, batch)) {
-            obstacle = DeliveryDenial.CONNECTION_CLOSED;
+        DeliveryDenial denial = link.denialOf(there);
+        if (denial == null && !trace.isOnly() && !link.forward(there, source, queues, batch)) {
+            denial = DeliveryDenial.CONNECTION_CLOSED;
         }
         if (imported.allowsTrace()) {
-            trace.forwarded(Objects.requireNonNull(link.traced()), imported.importer(), "", obstacle);
+            trace.forwarded(Objects.requireNonNull(link.traced()), imported.importer(), "", denial);
         }
-        return obstacle == null;
+        return denial == null;
     }
 
     /** A view of the same bytes, under the subject in the account that imports. */

@@ -30,14 +30,14 @@ public final class Tracing {
     }
 
     /** Whether a message that enters the account of {@code routes} asks for a trace. */
-    public static boolean isAskedFor(Message message, MatchCache routes) {
+    public static boolean isAskedFor(Message message, MatchCache matchCache) {
         return message.headersLength() > 0
-                && TraceHeaders.askForTrace(message, routes.account().tracing() != null);
+                && TraceHeaders.askForTrace(message, matchCache.account().tracing() != null);
     }
 
     /** Whether a client's message that asks for a trace gets one: the account may want a share of them only. */
-    public boolean isSampled(Message message, MatchCache routes) {
-        TraceOptions options = routes.account().tracing();
+    public boolean isSampled(Message message, MatchCache matchCache) {
+        TraceOptions options = matchCache.account().tracing();
         return options == null
                 || TraceHeaders.askForTrace(message, false)
                 || random.nextInt(TraceOptions.ALL) < options.samplingPercent();
@@ -49,22 +49,22 @@ public final class Tracing {
     }
 
     /** The trace of a message that asks for one; null if a reload has just taken its destination away. */
-    public @Nullable Trace begin(Message message, MatchCache routes, TracedConnection from) {
+    public @Nullable Trace begin(Message message, MatchCache matchCache, TracedConnection from) {
         byte[] destination = TraceHeaders.destination(message);
-        TraceOptions options = routes.account().tracing();
+        TraceOptions options = matchCache.account().tracing();
         if (destination == null && options != null) {
             destination = options.destination().getBytes(StandardCharsets.UTF_8);
         }
         TraceReports publisher = reports;
         return destination == null || publisher == null
                 ? null
-                : new Trace(message, from, routes.account(), destination, publisher);
+                : new Trace(message, from, matchCache.account(), destination, publisher);
     }
 
     /** Traces and publishes what comes by a route or gateway: the server that it was published at has checked and mapped it. */
-    public void publish(Message message, MatchCache routes, MessageSource source, TracedConnection from) {
-        Trace trace = begin(message, routes, from);
-        router.publish(message, routes, source, trace);
+    public void publish(Message message, MatchCache matchCache, MessageSource source, TracedConnection from) {
+        Trace trace = begin(message, matchCache, from);
+        router.publish(message, matchCache, source, trace);
         if (trace != null) {
             trace.end();
         }

@@ -33,7 +33,7 @@ public final class MemoryWatch {
     }
 
     /** What operators have to know, or null if memory did not end recently. */
-    public @Nullable String trouble() {
+    public @Nullable String problem() {
         Failure failure = last;
         return failure == null || failure.time().plus(RECENT).isBefore(clock.now())
                 ? null

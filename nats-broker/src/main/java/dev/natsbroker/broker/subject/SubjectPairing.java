@@ -61,16 +61,16 @@ public final class SubjectPairing {
 
     /** The subject on the second side that goes with one that the first pattern matches. */
     public byte[] map(byte[] subject, int offset, int length) {
-        byte[] target = new byte[roomFor(length)];
+        byte[] target = new byte[spaceFor(length)];
         return Arrays.copyOf(target, map(subject, offset, length, target));
     }
 
     /** How long a subject of {@code length} bytes is on the second side at most. */
-    public int roomFor(int length) {
+    public int spaceFor(int length) {
         return to.pattern.length + length * to.wildcards; // a wildcard may be named more than once
     }
 
-    /** The same without garbage: writes the subject into {@code target}, which has {@link #roomFor} it, and returns its length. */
+    /** The same without garbage: writes the subject into {@code target}, which has {@link #spaceFor} it, and returns its length. */
     public int map(byte[] subject, int offset, int length, byte[] target) {
         if (keepsSubjects) {
             System.arraycopy(subject, offset, target, 0, length);

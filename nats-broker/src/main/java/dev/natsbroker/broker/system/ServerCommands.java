@@ -70,7 +70,8 @@ final class ServerCommands {
 
     private SystemResponse reload() {
         if (reload == null) {
-            return SystemResponse.refused("this server was not started with a configuration file that it could read again");
+            return SystemResponse.refused(
+                    "this server was not started with a configuration file that it could read again");
         }
         try {
             reload.run();

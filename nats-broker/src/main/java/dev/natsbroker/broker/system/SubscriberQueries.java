@@ -28,7 +28,7 @@ final class SubscriberQueries implements LaneReceiver {
     static final String OF_SERVERS = SystemRequest.PREFIX + "ACCOUNT.NSUBS";
 
     /** Servers without clients of the account keep silent, and which ones have clients is known only late: so this time is always waited for. */
-    private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final BrokerView view;
     private final Account system;
@@ -106,7 +106,7 @@ final class SubscriberQueries implements LaneReceiver {
         sums.put(inbox, here);
         ways.lane()
                 .timers()
-                .after(PATIENCE_NANOS, () -> finish.accept(answerOf(Objects.requireNonNull(sums.remove(inbox)))));
+                .after(TIMEOUT_NANOS, () -> finish.accept(answerOf(Objects.requireNonNull(sums.remove(inbox)))));
     }
 
     /** Sends the question; one of those who take it is this server itself. */

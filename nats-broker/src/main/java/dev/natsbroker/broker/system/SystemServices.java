@@ -256,8 +256,8 @@ public final class SystemServices {
             return answers.answers(request);
         } catch (RuntimeException | Error e) {
             log.error("Request " + request + " failed: " + e);
-            return List.of(
-                    SystemResponse.refused("internal error, see the log of the server").encode(answers.server()));
+            return List.of(SystemResponse.refused("internal error, see the log of the server")
+                    .encode(answers.server()));
         }
     }
 }

@@ -113,12 +113,13 @@ public final class Trace {
     }
 
     /** The message leaves for a client of the account {@code owner}, unless there is an obstacle. */
-    public void delivered(TracedConnection to, String owner, Subscription subscription, @Nullable DeliveryDenial obstacle) {
+    public void delivered(
+            TracedConnection to, String owner, Subscription subscription, @Nullable DeliveryDenial denial) {
         byte[] queue = subscription.queue();
         egress(to, owner, "")
                 .with("sub", text(subscription.subject()))
                 .withIfGiven("queue", queue == null ? null : text(queue))
-                .withIfGiven("error", obstacle == null ? null : obstacle.text());
+                .withIfGiven("error", denial == null ? null : denial.text());
     }
 
     /** Names the way to one more server: the way to this one, and a number. */
@@ -128,8 +129,8 @@ public final class Trace {
     }
 
     /** The message leaves for a server, unless there is an obstacle; {@code way} is empty if the trace ends here. */
-    public void forwarded(TracedConnection to, String owner, String way, @Nullable DeliveryDenial obstacle) {
-        egress(to, owner, way).withIfGiven("error", obstacle == null ? null : obstacle.text());
+    public void forwarded(TracedConnection to, String owner, String way, @Nullable DeliveryDenial denial) {
+        egress(to, owner, way).withIfGiven("error", denial == null ? null : denial.text());
     }
 
     private TraceEvent egress(TracedConnection to, String owner, String way) {

@@ -74,12 +74,12 @@ public final class EventLoops implements Network {
         }
     }
 
-    /** @param trouble why it does not load; null if it does */
-    static void requireEpoll(@Nullable Throwable trouble) {
-        if (trouble != null) {
-            Throwable cause = trouble.getCause() == null ? trouble : trouble.getCause();
+    /** @param problem why it does not load; null if it does */
+    static void requireEpoll(@Nullable Throwable problem) {
+        if (problem != null) {
+            Throwable cause = problem.getCause() == null ? problem : problem.getCause();
             throw new IllegalArgumentException(
-                    "the transport EPOLL cannot be used on this machine (" + cause + "): use AUTO or NIO", trouble);
+                    "the transport EPOLL cannot be used on this machine (" + cause + "): use AUTO or NIO", problem);
         }
     }
 

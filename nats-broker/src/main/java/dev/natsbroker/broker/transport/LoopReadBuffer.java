@@ -27,7 +27,7 @@ final class LoopReadBuffer {
     }
 
     /** Netty reads up to the end of a buffer, so a smaller read begins further in. */
-    private ByteBuf withRoom(int bytes) {
+    private ByteBuf withSpace(int bytes) {
         if (shared.capacity() < bytes) {
             ByteBuf larger = allocate(bytes);
             release();
@@ -60,7 +60,7 @@ final class LoopReadBuffer {
 
                 @Override
                 public ByteBuf allocate(ByteBufAllocator allocator) {
-                    return withRoom(size.bytes());
+                    return withSpace(size.bytes());
                 }
             };
         }

@@ -26,10 +26,10 @@ final class Stapling {
     static final String SWITCH = "jdk.tls.server.enableStatusRequestExtension";
 
     /** How long the JDK waits for an authority, in milliseconds; by default longer than a handshake may take. */
-    private static final String PATIENCE = "jdk.tls.stapling.responseTimeout";
+    private static final String TIMEOUT = "jdk.tls.stapling.responseTimeout";
 
-    private static final String PATIENCE_MILLIS = "1000";
-    private static final Duration PATIENCE_AT_START = Duration.ofSeconds(5);
+    private static final String TIMEOUT_MILLIS = "1000";
+    private static final Duration TIMEOUT_AT_START = Duration.ofSeconds(5);
 
     /** An extension by which a certificate demands stapling (RFC 7633); it lists extensions of TLS, of which this is the fifth. */
     private static final String TLS_FEATURES = "1.3.6.1.5.5.7.1.24";
@@ -51,8 +51,8 @@ final class Stapling {
                 .toList();
         if (pairs.stream().anyMatch(pair -> isStapled(pair.chain().get(0), mode))) {
             System.setProperty(SWITCH, "true");
-            if (System.getProperty(PATIENCE) == null) {
-                System.setProperty(PATIENCE, PATIENCE_MILLIS);
+            if (System.getProperty(TIMEOUT) == null) {
+                System.setProperty(TIMEOUT, TIMEOUT_MILLIS);
             }
         }
         return new TlsCredentials(pairs, credentials.authorities());
@@ -81,7 +81,7 @@ final class Stapling {
         OcspResponse response;
         try {
             byte[] answer =
-                    new OcspClient().ask(responder, link, PATIENCE_AT_START).join();
+                    new OcspClient().ask(responder, link, TIMEOUT_AT_START).join();
             response = OcspResponse.read(answer, link, clock.now());
         } catch (CompletionException | GeneralSecurityException e) {
             throw problem(link, "exhausted ocsp servers: " + responder + ": " + e.getMessage(), e);

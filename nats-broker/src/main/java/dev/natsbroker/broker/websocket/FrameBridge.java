@@ -34,7 +34,7 @@ final class FrameBridge extends ChannelDuplexHandler {
     /** The client gets what has come when it is this much. */
     private static final int GATHERED_MAX = 128 << 10;
     /** The time for the last frame to reach the socket. */
-    private static final long PATIENCE_SECONDS = 2;
+    private static final long TIMEOUT_SECONDS = 2;
 
     /** Why the connection ends; null while it does not. */
     private final Supplier<@Nullable CloseReason> end;
@@ -188,9 +188,9 @@ final class FrameBridge extends ChannelDuplexHandler {
             channel.close(promise);
             return;
         }
-        Future<?> patience = channel.executor().schedule(() -> channel.close(), PATIENCE_SECONDS, TimeUnit.SECONDS);
+        Future<?> timeout = channel.executor().schedule(() -> channel.close(), TIMEOUT_SECONDS, TimeUnit.SECONDS);
         channel.writeAndFlush(last).addListener(sent -> {
-            patience.cancel(false);
+            timeout.cancel(false);
             channel.close(promise);
         });
     }

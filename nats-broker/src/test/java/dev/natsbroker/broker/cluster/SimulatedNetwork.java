@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 /** Whole brokers and their clients in the thread of the test, without sockets and on virtual time. Nothing happens but while the test waits. */
 final class SimulatedNetwork implements AutoCloseable {
     /** Longer than it takes to notice a dead connection, and than the longest pause between two attempts to connect. */
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     /** So much time passes between two looks at the servers. */
     private static final Duration STEP = Duration.ofMillis(250);
 
@@ -92,14 +92,14 @@ final class SimulatedNetwork implements AutoCloseable {
 
     SimulatedClient connect(String name, SimulatedServer server, String account) {
         SimulatedClient client = new SimulatedClient(name, server, account, scheduler);
-        clients.dial(clients.contexts().get(0), server.address(), SimulatedServer.CLIENT_PORT, PATIENCE, client);
+        clients.dial(clients.contexts().get(0), server.address(), SimulatedServer.CLIENT_PORT, TIMEOUT, client);
         await("the connection of " + name, client::isConnected);
         return client;
     }
 
     /** Runs up to the very step after which {@code condition} holds. */
     void await(String what, BooleanSupplier condition) {
-        if (!scheduler.runUntil(condition, PATIENCE)) {
+        if (!scheduler.runUntil(condition, TIMEOUT)) {
             throw new AssertionError("Waited in vain for " + what);
         }
     }
@@ -110,12 +110,12 @@ final class SimulatedNetwork implements AutoCloseable {
     }
 
     /** Runs until the network is quiet and nothing is {@code wrong}. */
-    void awaitNothing(Supplier<List<String>> wrong, Duration patience) {
-        long end = scheduler.nanoTime() + patience.toNanos();
+    void awaitNothing(Supplier<List<String>> wrong, Duration timeout) {
+        long end = scheduler.nanoTime() + timeout.toNanos();
         awaitQuiet();
         while (!wrong.get().isEmpty()) {
             if (scheduler.nanoTime() >= end) {
-                throw new AssertionError("Still wrong after " + patience + ": " + wrong.get());
+                throw new AssertionError("Still wrong after " + timeout + ": " + wrong.get());
             }
             pass(STEP);
             awaitQuiet();
@@ -131,7 +131,7 @@ final class SimulatedNetwork implements AutoCloseable {
         long start = scheduler.nanoTime();
         servers().stream().filter(server -> !server.isRunning()).forEach(SimulatedServer::start);
         wires.heal();
-        awaitNothing(new ExpectedConnections(topology)::wrong, PATIENCE);
+        awaitNothing(new ExpectedConnections(topology)::wrong, TIMEOUT);
         return Duration.ofNanos(scheduler.nanoTime() - start);
     }
 

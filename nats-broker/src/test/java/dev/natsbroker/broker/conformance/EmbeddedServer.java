@@ -123,9 +123,9 @@ final class EmbeddedServer implements TestServer {
     }
 
     @Override
-    public boolean awaitStopped(Duration patience) {
+    public boolean awaitStopped(Duration timeout) {
         try {
-            return broker.awaitStopped(patience);
+            return broker.awaitStopped(timeout);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

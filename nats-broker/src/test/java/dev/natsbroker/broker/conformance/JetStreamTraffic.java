@@ -192,13 +192,13 @@ final class JetStreamTraffic {
         String name = consumerName();
         JsonNode info = expected.info(stream, name);
         JsonNode most = info.path("config").path("max_ack_pending");
-        int room = most.isMissingNode()
+        int space = most.isMissingNode()
                 ? 5
                 : most.asInt() - info.path("num_ack_pending").asInt();
-        if (info.has("error") || room <= 0) {
+        if (info.has("error") || space <= 0) {
             return;
         }
-        int batch = 1 + random.nextInt(Math.min(5, room));
+        int batch = 1 + random.nextInt(Math.min(5, space));
         String body =
                 "{'no_wait':true,'batch':" + batch + maybe(15, ",'max_bytes':" + (50 + random.nextInt(300))) + '}';
         String next = "$JS.API.CONSUMER.MSG.NEXT." + stream + '.' + name;

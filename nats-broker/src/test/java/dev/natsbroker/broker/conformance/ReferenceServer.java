@@ -231,9 +231,9 @@ public final class ReferenceServer implements TestServer {
     }
 
     @Override
-    public boolean awaitStopped(Duration patience) {
+    public boolean awaitStopped(Duration timeout) {
         try {
-            return process.waitFor(patience.toNanos(), TimeUnit.NANOSECONDS);
+            return process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

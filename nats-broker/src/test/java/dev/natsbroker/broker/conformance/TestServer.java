@@ -57,7 +57,7 @@ interface TestServer extends AutoCloseable {
     void enterLameDuckMode();
 
     /** Waits for the end of the server, at most {@code patience}; returns whether it has ended. */
-    boolean awaitStopped(Duration patience);
+    boolean awaitStopped(Duration timeout);
 
     /** A quiet client, with further fields of CONNECT. */
     default RawClient connect(String... fields) {

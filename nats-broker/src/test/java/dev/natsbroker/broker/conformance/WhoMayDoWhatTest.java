@@ -207,7 +207,7 @@ class WhoMayDoWhatTest {
     }
 
     Stream<Arguments> ofTemplates() {
-        String site = ",'tags':['site:x']";
+        String assignment = ",'tags':['site:x']";
         return Stream.of(
                 rule(
                         "subject()",
@@ -226,13 +226,21 @@ class WhoMayDoWhatTest {
                         "east",
                         region ->
                                 mayPublish("{'allow':['{{account-tag(region)}}']}", ",'tags':['region:east']", region)),
-                rule("deny by a tag", "y", "x", subject -> mayPublish("{'deny':['{{tag(site)}}']}", site, subject)),
+                rule(
+                        "deny by a tag",
+                        "y",
+                        "x",
+                        subject -> mayPublish("{'deny':['{{tag(site)}}']}", assignment, subject)),
                 rule(
                         "deny needs its tag",
-                        site,
+                        assignment,
                         "",
                         tags -> isIn(scoped(template("{'deny':['{{tag(site)}}']}"), tags))),
-                rule("nothing left to allow", site, "", tags -> mayPublish("{'allow':['{{tag(site)}}']}", tags, "x")),
+                rule(
+                        "nothing left to allow",
+                        assignment,
+                        "",
+                        tags -> mayPublish("{'allow':['{{tag(site)}}']}", tags, "x")),
                 rule(
                         "at most 4096 subjects",
                         64,

@@ -36,7 +36,7 @@ public final class SimulatedDisk implements Disk {
     private long fullAfter = Long.MAX_VALUE;
     private long forces;
     private long failingForce = -1;
-    private boolean forceLacksRoom;
+    private boolean forceLacksSpace;
     private Predicate<Path> failingReads = path -> false;
     private Predicate<Path> failingWrites = path -> false;
     private boolean dead;
@@ -174,15 +174,15 @@ public final class SimulatedDisk implements Disk {
     /** Lets the {@code nth} force from now on (1: the next) fail as on Linux: what it should have forced is lost for good. */
     public void failForce(long nth) {
         locked(() -> {
-            forceLacksRoom = false;
+            forceLacksSpace = false;
             return failingForce = forces + nth;
         });
     }
 
     /** The same, as where only the force tells that there was no room: on a network file system, or beyond a quota. */
-    public void failForceForWantOfRoom(long nth) {
+    public void failForceForWantOfSpace(long nth) {
         locked(() -> {
-            forceLacksRoom = true;
+            forceLacksSpace = true;
             return failingForce = forces + nth;
         });
     }
@@ -441,7 +441,7 @@ public final class SimulatedDisk implements Disk {
                 if (failingWrites.test(path)) {
                     throw new IOException("Simulated failure to write " + path);
                 }
-                int length = (int) Math.min(source.remaining(), roomFrom(position));
+                int length = (int) Math.min(source.remaining(), spaceFrom(position));
                 byte[] bytes = new byte[length];
                 source.get(bytes);
                 long before = bytesOf(file.size());
@@ -457,7 +457,7 @@ public final class SimulatedDisk implements Disk {
             });
         }
 
-        private long roomFrom(long position) {
+        private long spaceFrom(long position) {
             long end = bytesOf(file.size()) + Math.max(0, capacityBytes - usedBytes);
             return end < 0 ? Long.MAX_VALUE : Math.max(0, end - position);
         }
@@ -491,8 +491,8 @@ public final class SimulatedDisk implements Disk {
                 if (forces == failingForce) {
                     file.dropDirty();
                     IOException cause = new IOException(
-                            forceLacksRoom ? "Disk quota exceeded" : "Simulated failure to force " + path);
-                    throw LostWritesException.of(path, cause, forceLacksRoom);
+                            forceLacksSpace ? "Disk quota exceeded" : "Simulated failure to force " + path);
+                    throw LostWritesException.of(path, cause, forceLacksSpace);
                 }
                 file.force();
                 return path;

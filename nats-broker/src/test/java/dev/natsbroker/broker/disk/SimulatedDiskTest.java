@@ -84,7 +84,7 @@ class SimulatedDiskTest {
     }
 
     @Test
-    void shouldFillUpAndTakeMoreWhenThereIsRoomAgain() throws IOException {
+    void shouldFillUpAndTakeMoreWhenThereIsSpaceAgain() throws IOException {
         SimulatedDisk disk = disk(1);
         disk.capacity(1024);
         DiskFile file = disk.open(FILE);

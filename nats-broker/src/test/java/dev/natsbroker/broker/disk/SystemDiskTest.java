@@ -89,7 +89,7 @@ class SystemDiskTest {
     }
 
     @Test
-    void shouldTellTheRoomForAPathThatIsNotThereYet(@TempDir Path directory) throws IOException {
+    void shouldTellTheSpaceForAPathThatIsNotThereYet(@TempDir Path directory) throws IOException {
         assertThat(disk.usableBytes(directory.resolve("not/there/yet"))).isPositive();
     }
 

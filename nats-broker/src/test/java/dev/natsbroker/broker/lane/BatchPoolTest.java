@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class BatchPoolTest {
     private final Lane lane = Lane.start("test-lane", new ManualClock(Instant.EPOCH), failure -> {});
-    private final BatchPool desk = new BatchPool(new LaneIntake(lane, 1000, 1 << 20, (receiver, failure) -> {}));
+    private final BatchPool batchPool = new BatchPool(new LaneIntake(lane, 1000, 1 << 20, (receiver, failure) -> {}));
 
     @AfterEach
     void close() {
@@ -22,7 +22,7 @@ class BatchPoolTest {
     void shouldFillTwoParcelsAgainThatCameBackTogether() {
         List<MessageBatch> sent = send(2);
 
-        sent.forEach(desk::giveBack);
+        sent.forEach(batchPool::giveBack);
 
         assertThat(send(2)).containsExactlyInAnyOrderElementsOf(sent);
     }
@@ -31,14 +31,14 @@ class BatchPoolTest {
     void shouldKeepNoMoreThanTwoParcels() {
         List<MessageBatch> sent = send(5);
 
-        sent.forEach(desk::giveBack);
+        sent.forEach(batchPool::giveBack);
 
         assertThat(send(5)).filteredOn(sent::contains).hasSize(2);
     }
 
     @Test
     void shouldNotFillAParcelThatTheLaneStillHas() {
-        send(2).forEach(desk::giveBack);
+        send(2).forEach(batchPool::giveBack);
 
         assertThat(send(4)).doesNotHaveDuplicates();
     }
@@ -48,8 +48,8 @@ class BatchPoolTest {
     }
 
     private MessageBatch send() {
-        MessageBatch parcel = desk.open();
-        desk.close();
-        return parcel;
+        MessageBatch messageBatch = batchPool.open();
+        batchPool.close();
+        return messageBatch;
     }
 }

@@ -24,7 +24,7 @@ class ReadSizeTest {
     }
 
     @Test
-    void shouldNotGrowWhileReadsLeaveRoom() {
+    void shouldNotGrowWhileReadsLeaveSpace() {
         size.served(size.bytes() - 1, QUICK_NANOS, true);
 
         assertThat(size.bytes()).isEqualTo(LoopContext.READ_SIZE);

@@ -113,7 +113,8 @@ public abstract class ReplicatedLogContract<M extends LogOwner, G extends GroupO
     }
 
     private boolean handsOverTo(M successor) {
-        return outcomeOf(group.leader().log.handOver(successor.name).handle((done, failure) -> failure == null));
+        return outcomeOf(
+                group.leader().log.transferLeadership(successor.name).handle((done, failure) -> failure == null));
     }
 
     private <T> T outcomeOf(CompletableFuture<T> future) {
@@ -128,7 +129,7 @@ public abstract class ReplicatedLogContract<M extends LogOwner, G extends GroupO
 
         leader.log.eligible(false);
         group.await("a successor", () -> !leader.leads() && group.leader() != leader);
-        CompletableFuture<Void> back = group.leader().log.handOver(leader.name);
+        CompletableFuture<Void> back = group.leader().log.transferLeadership(leader.name);
         group.commit("last");
 
         group.await("the refusal", back::isCompletedExceptionally);
@@ -136,7 +137,7 @@ public abstract class ReplicatedLogContract<M extends LogOwner, G extends GroupO
     }
 
     @Test
-    void shouldGrowAndLetTheFounderGo() {
+    void shouldGrowAndLetTheInitialMemberGo() {
         found(1);
         group.add("s1");
         group.add("s2");
@@ -210,7 +211,7 @@ public abstract class ReplicatedLogContract<M extends LogOwner, G extends GroupO
             Map<String, CompletableFuture<LogPosition>> outcomes = new LinkedHashMap<>();
             for (int i = 0; i < 10; i++) {
                 if (i == 5) {
-                    leader.log.handOver("s" + round % 3);
+                    leader.log.transferLeadership("s" + round % 3);
                 }
                 outcomes.put(round + "." + i, leader.propose(round + "." + i));
             }

@@ -68,27 +68,27 @@ class RemoteDeliveryTest {
 
     private final Account account = new Account("A", false);
     private final Router router = new Router(new DeliveryBatch(0, () -> {}), new Random(20_261_222));
-    private final MatchCache routes = router.cacheOf(account);
+    private final MatchCache matchCache = router.cacheOf(account);
     private final Client client = new Client(false);
-    private final Link route = new Link(ConnectionKind.ROUTE);
+    private final Link receivers = new Link(ConnectionKind.ROUTE);
     private final Link leaf = new Link(ConnectionKind.LEAF);
     private final MessageSource publisher = new MessageSource(ConnectionKind.CLIENT, null);
 
     @Test
     void shouldSendAMessageOnceToEachServerWhateverItsSubscriptions() {
         // given
-        subscribe(route, "a", null, 1);
-        subscribe(route, "*", null, 1);
-        subscribe(route, "a", "q", 1);
-        subscribe(route, ">", "r", 1);
+        subscribe(receivers, "a", null, 1);
+        subscribe(receivers, "*", null, 1);
+        subscribe(receivers, "a", "q", 1);
+        subscribe(receivers, ">", "r", 1);
         subscribe(client, "a", null, 1);
 
         // when
-        int taken = router.publish(message("a"), routes, publisher);
+        int taken = router.publish(message("a"), matchCache, publisher);
 
         // then
         assertThat(taken).isEqualTo(2);
-        assertThat(route.received)
+        assertThat(receivers.received)
                 .singleElement()
                 .satisfies(line -> assertThat(line.split(" ")).containsExactlyInAnyOrder("a", "q", "r"));
         assertThat(client.received).isEqualTo(1);
@@ -98,7 +98,7 @@ class RemoteDeliveryTest {
     void shouldCountAServerByTheNumberOfItsMembers() {
         // given
         subscribe(client, "a", "q", 1);
-        Subscription remote = subscribe(route, "a", "q", 1);
+        Subscription remote = subscribe(receivers, "a", "q", 1);
         account.interest().weigh(remote, 9);
 
         // when
@@ -106,13 +106,13 @@ class RemoteDeliveryTest {
 
         // then
         assertThat(client.received).isBetween(70, 130);
-        assertThat(client.received + route.received.size()).isEqualTo(1000);
+        assertThat(client.received + receivers.received.size()).isEqualTo(1000);
     }
 
     @Test
     void shouldLeaveDirectGetsToAReplicaOnThisServer() {
         // given
-        subscribe(route, "a", "_sys_", 2);
+        subscribe(receivers, "a", "_sys_", 2);
         subscribe(client, "a", "_sys_", 1);
 
         // when
@@ -120,20 +120,20 @@ class RemoteDeliveryTest {
 
         // then
         assertThat(client.received).isEqualTo(30);
-        assertThat(route.received).isEmpty();
+        assertThat(receivers.received).isEmpty();
     }
 
     @Test
     void shouldPreferTheClusterToLeafNodes() {
         // given
         subscribe(leaf, "a", "q", 10);
-        subscribe(route, "a", "q", 1);
+        subscribe(receivers, "a", "q", 1);
 
         // when
         publish(30, publisher);
 
         // then
-        assertThat(route.received).hasSize(30).containsOnly("a q");
+        assertThat(receivers.received).hasSize(30).containsOnly("a q");
         assertThat(leaf.received).isEmpty();
     }
 
@@ -158,7 +158,7 @@ class RemoteDeliveryTest {
         subscribe(client, "a", "q", 1);
         subscribe(other, "a", "r", 1);
         subscribe(plain, "a", null, 1);
-        subscribe(route, "a", "q", 5);
+        subscribe(receivers, "a", "q", 5);
         QueueNames queues = new QueueNames();
         MessageSource server = MessageSource.ofServer(ConnectionKind.ROUTE, new Link(ConnectionKind.ROUTE), queues);
 
@@ -171,30 +171,30 @@ class RemoteDeliveryTest {
         assertThat(plain.received).isEqualTo(7);
         assertThat(client.received).isEqualTo(4);
         assertThat(other.received).isZero();
-        assertThat(route.received).isEmpty();
+        assertThat(receivers.received).isEmpty();
     }
 
     @Test
     void shouldSendOnToAnotherRouteOnlyWhatNobodyHereCanServe() {
         // given
-        subscribe(route, "a", null, 1);
-        subscribe(route, "a", "q", 1);
+        subscribe(receivers, "a", null, 1);
+        subscribe(receivers, "a", "q", 1);
         QueueNames queues = new QueueNames();
         queues.add(bytes("q"));
         MessageSource server = MessageSource.ofServer(ConnectionKind.ROUTE, new Link(ConnectionKind.ROUTE), queues);
 
         // when
-        int taken = router.publish(message("a"), routes, server);
+        int taken = router.publish(message("a"), matchCache, server);
 
         // then
         assertThat(taken).isEqualTo(1);
-        assertThat(route.received).containsExactly("a q");
+        assertThat(receivers.received).containsExactly("a q");
     }
 
     @Test
     void shouldPreferOwnLeafNodesToThoseOfOtherServers() {
         // given
-        Subscription elsewhere = new Subscription(route, bytes("a"), bytes("q"), bytes(""), bytes("L"));
+        Subscription elsewhere = new Subscription(receivers, bytes("a"), bytes("q"), bytes(""), bytes("L"));
         elsewhere.weight(9);
         account.interest().add(elsewhere);
         subscribe(leaf, "a", "q", 1);
@@ -206,7 +206,7 @@ class RemoteDeliveryTest {
 
         // then
         assertThat(leaf.received).hasSize(20);
-        assertThat(route.received).isEmpty();
+        assertThat(receivers.received).isEmpty();
     }
 
     @Test
@@ -218,7 +218,7 @@ class RemoteDeliveryTest {
         queues.add(bytes("q"));
 
         // when
-        int taken = router.publish(message("a"), routes, MessageSource.ofServer(ConnectionKind.LEAF, leaf, queues));
+        int taken = router.publish(message("a"), matchCache, MessageSource.ofServer(ConnectionKind.LEAF, leaf, queues));
 
         // then
         assertThat(taken).isZero();
@@ -227,7 +227,7 @@ class RemoteDeliveryTest {
 
     private void publish(int count, MessageSource source) {
         for (int i = 0; i < count; i++) {
-            router.publish(message("a"), routes, source);
+            router.publish(message("a"), matchCache, source);
         }
     }
 

@@ -50,7 +50,7 @@ class RouterTest {
 
     private final Account account = new Account("A", false);
     private final Router router = new Router(new DeliveryBatch(0, () -> {}), new Random(20_260_729));
-    private final MatchCache routes = router.cacheOf(account);
+    private final MatchCache matchCache = router.cacheOf(account);
     private final Sink sink = new Sink();
 
     @Test
@@ -88,11 +88,11 @@ class RouterTest {
 
         assertThat(publish("a")).isZero();
         assertThat(seen).containsExactly("a");
-        assertThat(Router.hasInterest(subject, 0, subject.length, routes)).isFalse();
+        assertThat(Router.hasInterest(subject, 0, subject.length, matchCache)).isFalse();
 
         subscribe(sink, "a", null, "1");
         assertThat(publish("a")).isEqualTo(1);
-        assertThat(Router.hasInterest(subject, 0, subject.length, routes)).isTrue();
+        assertThat(Router.hasInterest(subject, 0, subject.length, matchCache)).isTrue();
     }
 
     @Test
@@ -132,7 +132,7 @@ class RouterTest {
         assertThat(publish("$JS.ACK.S.D")).isZero();
 
         assertThat(sink.received).containsExactly("$JS.ACK.S.C.1.2.3.4.5 1", "$JS.ACK.S.C.1.3.4.4.4 1");
-        assertThat(routes.misses()).isEqualTo(2);
+        assertThat(matchCache.misses()).isEqualTo(2);
     }
 
     @Test
@@ -163,7 +163,7 @@ class RouterTest {
         subscribe(other, "a", "q", "3");
 
         for (int i = 0; i < 20; i++) {
-            assertThat(router.publish(message("a"), routes, new MessageSource(ConnectionKind.CLIENT, sink)))
+            assertThat(router.publish(message("a"), matchCache, new MessageSource(ConnectionKind.CLIENT, sink)))
                     .isEqualTo(1);
         }
 
@@ -220,7 +220,7 @@ class RouterTest {
     void shouldKeepOtherRoutesWhenALiteralSubscriptionComesOrGoes() {
         subscribe(sink, "steady", null, "1");
         publish("steady");
-        long missesBefore = routes.misses();
+        long missesBefore = matchCache.misses();
         int outdated = 0;
         for (int i = 0; i < 1000; i++) {
             Subscription inbox = subscribe(sink, "_INBOX." + i, null, "i");
@@ -228,7 +228,7 @@ class RouterTest {
             account.interest().remove(inbox);
             publish("steady");
         }
-        outdated += (int) (routes.misses() - missesBefore);
+        outdated += (int) (matchCache.misses() - missesBefore);
 
         // one inbox in 1024 shares the stripe of the steady subject
         assertThat(outdated).isLessThan(20);
@@ -238,13 +238,13 @@ class RouterTest {
     void shouldAskAnewForEveryRouteWhenAWildcardComesOrGoes() {
         publish("a");
         publish("b");
-        long before = routes.misses();
+        long before = matchCache.misses();
 
         subscribe(sink, "x.*", null, "1");
         publish("a");
         publish("b");
 
-        assertThat(routes.misses() - before).isEqualTo(2);
+        assertThat(matchCache.misses() - before).isEqualTo(2);
     }
 
     @Test
@@ -255,13 +255,13 @@ class RouterTest {
                 publish("s." + i);
             }
         }
-        long missesBefore = routes.misses();
+        long missesBefore = matchCache.misses();
 
         for (int i = 0; i < 2000; i++) {
             publish("s." + i);
         }
 
-        assertThat(routes.misses() - missesBefore).isLessThan(600);
+        assertThat(matchCache.misses() - missesBefore).isLessThan(600);
         assertThat(sink.received).hasSize(14_000);
     }
 
@@ -280,7 +280,7 @@ class RouterTest {
 
     private @Nullable Subscription plain(String subject) {
         byte[] bytes = bytes(subject);
-        return Router.plainSubscription(sink, bytes, 0, bytes.length, routes);
+        return Router.plainSubscription(sink, bytes, 0, bytes.length, matchCache);
     }
 
     @Test
@@ -350,7 +350,7 @@ class RouterTest {
     }
 
     private int publish(String subject) {
-        return router.publish(message(subject), routes, MessageSource.SYSTEM);
+        return router.publish(message(subject), matchCache, MessageSource.SYSTEM);
     }
 
     private static Message message(String subject) {

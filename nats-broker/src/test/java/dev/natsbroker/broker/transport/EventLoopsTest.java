@@ -53,9 +53,9 @@ class EventLoopsTest {
 
     @Test
     void shouldRefuseATransportThatDoesNotLoad() {
-        UnsatisfiedLinkError trouble = new UnsatisfiedLinkError("no such library");
+        UnsatisfiedLinkError problem = new UnsatisfiedLinkError("no such library");
 
-        assertThatThrownBy(() -> EventLoops.requireEpoll(trouble))
+        assertThatThrownBy(() -> EventLoops.requireEpoll(problem))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("EPOLL cannot be used on this machine")
                 .hasMessageContaining("no such library")

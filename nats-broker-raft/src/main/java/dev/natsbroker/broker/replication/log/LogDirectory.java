@@ -82,8 +82,8 @@ public record LogDirectory(Disk disk, Path path, String owner, int segmentBytes)
         Generations generations = Generations.open(disk, path);
         LogSegments segments = new LogSegments(disk, path, segmentBytes, scan.segments());
         try {
-            segments.continueAt(scan.outline().last().index() + 1);
-            return new LogStore(this, note, scan.outline(), segments, new SyncedMark(disk, path), generations);
+            segments.continueAt(scan.logIndex().last().index() + 1);
+            return new LogStore(this, note, scan.logIndex(), segments, new SyncedMark(disk, path), generations);
         } catch (IOException e) {
             generations.close();
             segments.close();

@@ -16,7 +16,8 @@ import java.util.TreeMap;
  * @param terms the terms by the first index that has them, from the base on
  * @param members the entries that say who the members are, by their index
  */
-public record LogIndex(LogBase base, LogPosition last, NavigableMap<Long, Long> terms, NavigableMap<Long, Entry> members) {
+public record LogIndex(
+        LogBase base, LogPosition last, NavigableMap<Long, Long> terms, NavigableMap<Long, Entry> members) {
 
     static LogIndex of(LogBase base) {
         NavigableMap<Long, Entry> members = new TreeMap<>();

@@ -15,12 +15,12 @@ final class LogScan {
     private final Path directory;
     private final ByteBuffer window = ByteBuffer.allocate(Entry.BYTES_MAX + LogSegment.HEAD_BYTES);
     private final List<LogSegment> segments = new ArrayList<>();
-    private LogIndex outline;
+    private LogIndex logIndex;
 
     LogScan(Disk disk, Path directory, LogBase base) {
         this.disk = disk;
         this.directory = directory;
-        this.outline = LogIndex.of(base);
+        this.logIndex = LogIndex.of(base);
     }
 
     /** Reads up to the first flaw or {@code indexMax}; fails if less is there than was synced. */
@@ -38,8 +38,8 @@ final class LogScan {
         }
     }
 
-    LogIndex outline() {
-        return outline;
+    LogIndex logIndex() {
+        return logIndex;
     }
 
     List<LogSegment> segments() {
@@ -53,7 +53,7 @@ final class LogScan {
             }
         }
         for (LogSegment segment : LogSegment.list(disk, directory)) {
-            if (segment.first() > outline.base().index()) {
+            if (segment.first() > logIndex.base().index()) {
                 segments.add(segment);
             } else {
                 disk.delete(segment.path());
@@ -62,9 +62,9 @@ final class LogScan {
     }
 
     private void requireEntriesUpTo(long index) throws DamagedLogException {
-        if (outline.last().index() < index) {
+        if (logIndex.last().index() < index) {
             throw new DamagedLogException("the log in " + directory + " is readable up to entry "
-                    + outline.last().index() + ", but was synced up to " + index);
+                    + logIndex.last().index() + ", but was synced up to " + index);
         }
     }
 
@@ -77,7 +77,7 @@ final class LogScan {
                     return;
                 }
                 segment.add(entry);
-                outline = outline.with(entry);
+                logIndex = logIndex.with(entry);
             }
         }
     }

@@ -111,7 +111,8 @@ final class LogSegments implements AutoCloseable {
     /** The last index of the whole files that lie more than {@code tailBytes} before the end of entry {@code index}; -1 if there are none. */
     long dispensable(long index, long tailBytes) {
         long kept = 0;
-        for (LogSegment segment : byFirst.headMap(index + 1, true).descendingMap().values()) {
+        for (LogSegment segment :
+                byFirst.headMap(index + 1, true).descendingMap().values()) {
             kept += segment.startOf(Math.min(index + 1, segment.next()));
             if (kept >= tailBytes) {
                 return segment.first() - 1;

@@ -27,7 +27,7 @@ public final class LogStore implements AutoCloseable {
     private final SyncedMark synced;
     private final Generations generations;
     private final RecentEntries recent;
-    private final AtomicReference<LogIndex> outline;
+    private final AtomicReference<LogIndex> logIndex;
 
     /** For the note, the generations and the beginning of the log; taken before {@link #endLock}. */
     private final ReentrantLock noteLock = new ReentrantLock();
@@ -47,7 +47,7 @@ public final class LogStore implements AutoCloseable {
             Generations generations) {
         this.directory = directory;
         this.note = note;
-        this.outline = new AtomicReference<>(found);
+        this.logIndex = new AtomicReference<>(found);
         this.segments = segments;
         this.synced = synced;
         this.generations = generations;
@@ -61,8 +61,8 @@ public final class LogStore implements AutoCloseable {
     }
 
     /** What the log holds now. */
-    public LogIndex outline() {
-        return requireNonNull(outline.get());
+    public LogIndex logIndex() {
+        return requireNonNull(logIndex.get());
     }
 
     /** Up to which index the device has the entries. */
@@ -107,13 +107,13 @@ public final class LogStore implements AutoCloseable {
     /** Adds an entry in memory; {@link #sync} writes it. */
     public void append(Entry entry) {
         recent.add(entry);
-        outline.updateAndGet(before -> before.with(entry));
+        logIndex.updateAndGet(before -> before.with(entry));
     }
 
     /** Makes entries durable: all that wait, or as many as a file takes. */
     public void sync() throws IOException {
         change(endLock, () -> {
-            List<Entry> entries = recent.read(durable + 1, outline().last().index(), directory.segmentBytes());
+            List<Entry> entries = recent.read(durable + 1, logIndex().last().index(), directory.segmentBytes());
             if (!entries.isEmpty()) {
                 segments.append(entries);
                 durable = entries.get(entries.size() - 1).index();
@@ -152,7 +152,7 @@ public final class LogStore implements AutoCloseable {
         try {
             return entries.isEmpty() ? segments.read(from, Math.min(to, durable), bytesMax) : entries;
         } catch (IOException e) {
-            long base = outline().base().index();
+            long base = logIndex().base().index();
             if (from <= base) {
                 throw new CompactedException(base);
             }
@@ -166,7 +166,7 @@ public final class LogStore implements AutoCloseable {
             while (durable < index - 1) {
                 sync();
             }
-            outline.updateAndGet(before -> before.upTo(index - 1));
+            logIndex.updateAndGet(before -> before.upTo(index - 1));
             continueAfter(index - 1);
         });
     }
@@ -174,11 +174,11 @@ public final class LogStore implements AutoCloseable {
     /** Drops all entries, and goes on after a base that the log does not lead through. */
     public void restartAfter(LogBase base) throws IOException {
         changeBothEnds(() -> {
-            if (outline().last().index() >= base.index()) {
+            if (logIndex().last().index() >= base.index()) {
                 truncate(base.index()); // or a crash could leave them after the new base
             }
             write(note.with(base));
-            outline.set(LogIndex.of(base));
+            logIndex.set(LogIndex.of(base));
             continueAfter(base.index());
             segments.forget(base.index());
         });
@@ -196,10 +196,10 @@ public final class LogStore implements AutoCloseable {
     public void forget(long index, long tailBytes) throws IOException {
         change(noteLock, () -> {
             long last = segments.dispensable(index, tailBytes);
-            if (last > outline().base().index()) {
-                LogBase base = outline().baseAt(last);
+            if (last > logIndex().base().index()) {
+                LogBase base = logIndex().baseAt(last);
                 write(note.with(base));
-                outline.updateAndGet(before -> before.after(base));
+                logIndex.updateAndGet(before -> before.after(base));
                 segments.forget(last);
             }
         });

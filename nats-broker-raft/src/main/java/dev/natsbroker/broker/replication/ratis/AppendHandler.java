@@ -41,7 +41,7 @@ final class AppendHandler {
     boolean isQuick(AppendEntries request) {
         return request.term() == ratis.info().getCurrentTerm()
                 && ratis.info().isFollower()
-                && request.previous().equals(store.outline().last());
+                && request.previous().equals(store.logIndex().last());
     }
 
     /** @return fails if Ratis rejects the request without a reply */
@@ -61,7 +61,7 @@ final class AppendHandler {
     }
 
     private void requireKept(LogPosition acknowledged) throws DamagedLogException {
-        LogIndex log = store.outline();
+        LogIndex log = store.logIndex();
         if (acknowledged.index() > log.base().index() && !log.contains(acknowledged)) {
             throw new DamagedLogException("the log in " + group.membership.directory() + " lacks entry "
                     + acknowledged.index() + ", which this server has acknowledged, as an old copy of the disk would");
@@ -71,7 +71,7 @@ final class AppendHandler {
     /** The leader has forgotten the entries up to {@code base}. The owner's checkpoints take the place of Raft's snapshots. */
     void continueAfter(RaftPeerId leader, LogBase base) {
         boolean isStale =
-                base.index() <= group.events.committed() || store.outline().contains(base.mark());
+                base.index() <= group.events.committed() || store.logIndex().contains(base.mark());
         if (isStale || !leader.equals(ratis.info().getLeaderId())) {
             return;
         }

@@ -20,16 +20,16 @@ final class BootstrapEntry {
 
     /** Does nothing unless the log is a founder's, and empty. Waits for the device. */
     static void write(LogStore store, Membership membership, RaftPeerId self) throws IOException {
-        List<RaftPeerId> founders = Peers.foundersOf(membership);
-        if (store.outline().last().equals(LogPosition.START) && founders.contains(self)) {
+        List<RaftPeerId> initialMembers = Peers.initialMembersOf(membership);
+        if (store.logIndex().last().equals(LogPosition.START) && initialMembers.contains(self)) {
             store.vote(new Vote(FIRST.term(), ""));
-            store.append(Protos.membersEntry(FIRST, founders));
+            store.append(Protos.membersEntry(FIRST, initialMembers));
             store.sync();
         }
     }
 
     /** Whether the replica has neither voted nor heard of a leader. */
     static boolean isUntouched(LogStore store) {
-        return store.outline().last().equals(FIRST) && store.vote().equals(new Vote(FIRST.term(), ""));
+        return store.logIndex().last().equals(FIRST) && store.vote().equals(new Vote(FIRST.term(), ""));
     }
 }

@@ -25,7 +25,7 @@ final class Followers {
     private final GroupProgress progress;
     private final List<PipelinedAppender> appenders = new CopyOnWriteArrayList<>();
     private final AtomicBoolean willFlush = new AtomicBoolean();
-    private final CommitNoticeDelay noticePace = new CommitNoticeDelay();
+    private final CommitNoticeDelay noticeDelay = new CommitNoticeDelay();
 
     Followers(GroupContext group, NodeTasks tasks, RatisServer ratis, LogStore store, GroupProgress progress) {
         this.group = group;
@@ -112,7 +112,7 @@ final class Followers {
     void flushSoon() {
         if (willFlush.compareAndSet(false, true)) {
             long committed = group.events.committed();
-            tasks.schedule(() -> flush(committed), noticePace.nanos());
+            tasks.schedule(() -> flush(committed), noticeDelay.nanos());
         }
     }
 
@@ -131,9 +131,9 @@ final class Followers {
         }
         store.release(everywhere);
         if (hasAdvanced) {
-            noticePace.busy(quickestAnswerNanos());
+            noticeDelay.busy(quickestAnswerNanos());
         } else {
-            noticePace.quiet();
+            noticeDelay.quiet();
         }
         if (group.events.committed() > committed && !appenders.isEmpty()) {
             flushSoon();

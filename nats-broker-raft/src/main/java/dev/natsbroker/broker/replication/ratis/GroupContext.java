@@ -29,7 +29,7 @@ final class GroupContext {
     /** Reads and deletes old entries, and writes generations. */
     final ScheduledThreadPoolExecutor background;
 
-    volatile Roster roster;
+    volatile Roster livePeers;
     volatile boolean isEligible;
 
     /** Whether a leader has said that this replica is no member, and none has sent it anything since. */
@@ -44,7 +44,7 @@ final class GroupContext {
         this.events =
                 new Events(listener, e -> warnRarely("failed to pass on an event: " + e + ". Please report this"));
         this.topic = "raft-" + membership.group();
-        this.roster = new Roster(Set.copyOf(membership.founders().keySet()), Set.of());
+        this.livePeers = new Roster(Set.copyOf(membership.initialMembers().keySet()), Set.of());
         this.checkpoint = new AtomicReference<>(membership.checkpoint());
         this.warnings = new RateLimitedWarning(line -> host.log().write(Level.WARNING, line));
         this.worker = new ReplicaExecutor(newExecutor("nats-raft"));

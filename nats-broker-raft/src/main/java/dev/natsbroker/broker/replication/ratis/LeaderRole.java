@@ -11,7 +11,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 final class LeaderRole {
 
     private static final int QUORUM_TICKS = 15;
-    private static final int HAND_OVER_TICKS = 20;
+    private static final int TRANSFER_TICKS = 20;
     private static final int RESIGN_TICKS = 6;
     private static final int ALIVE_TICKS = 10;
 
@@ -29,7 +29,13 @@ final class LeaderRole {
     private final Syncer syncer;
     private CompletableFuture<?> leaving = CompletableFuture.completedFuture(this);
 
-    LeaderRole(GroupContext group, NodeTasks tasks, RatisServer ratis, PacketSender wire, Followers followers, Syncer syncer) {
+    LeaderRole(
+            GroupContext group,
+            NodeTasks tasks,
+            RatisServer ratis,
+            PacketSender wire,
+            Followers followers,
+            Syncer syncer) {
         this.group = group;
         this.tasks = tasks;
         this.ratis = ratis;
@@ -90,8 +96,8 @@ final class LeaderRole {
         leaving = ratis.transferLeadership(null, group.nanos(RESIGN_TICKS));
     }
 
-    /** See {@link ReplicatedLog#handOver}. */
-    CompletableFuture<Void> handOver(String server) throws IOException {
+    /** See {@link ReplicatedLog#transferLeadership}. */
+    CompletableFuture<Void> transferLeadership(String server) throws IOException {
         if (!ratis.info().isLeader()) {
             return CompletableFuture.failedFuture(rejection(server, "this server does not lead"));
         }
@@ -102,7 +108,7 @@ final class LeaderRole {
         if (successor == null || successor.silentTicks() >= ALIVE_TICKS) {
             return CompletableFuture.failedFuture(rejection(server, "that server is no voter, or does not answer"));
         }
-        return ratis.transferLeadership(successor.id(), group.nanos(HAND_OVER_TICKS))
+        return ratis.transferLeadership(successor.id(), group.nanos(TRANSFER_TICKS))
                 .exceptionally(failure -> {
                     throw rejection(server, "that server did not take over, or the members are changing");
                 });

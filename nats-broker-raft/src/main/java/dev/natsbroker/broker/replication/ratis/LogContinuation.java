@@ -36,8 +36,8 @@ record LogContinuation(Disk disk, String server, int segmentBytes) {
             boolean isSole = role == Role.SOLE_MEMBER || role == Role.SOLE_MEMBER_IF_VOTER && isVoter(from, earlier);
             target.create(Long.toHexString(UUID.randomUUID().getLeastSignificantBits()));
             try (LogStore to = target.open(Long.MAX_VALUE)) {
-                if (from.outline().contains(earlier.checkpoint())
-                        || from.outline().base().index() > earlier.checkpoint().index()) {
+                if (from.logIndex().contains(earlier.checkpoint())
+                        || from.logIndex().base().index() > earlier.checkpoint().index()) {
                     copyEntries(from, to);
                 } else if (isSole) { // the checkpoint came from another replica, and the log has not followed yet
                     to.restartAfter(new LogBase(earlier.checkpoint(), soleMember(to, earlier.checkpoint())));
@@ -56,27 +56,27 @@ record LogContinuation(Disk disk, String server, int segmentBytes) {
     }
 
     private boolean isVoter(LogStore log, Membership membership) throws IOException {
-        Map.Entry<Long, Entry> latest = log.outline().members().lastEntry();
+        Map.Entry<Long, Entry> latest = log.logIndex().members().lastEntry();
         if (latest == null) {
-            return log.incarnation().equals(membership.founders().get(server));
+            return log.incarnation().equals(membership.initialMembers().get(server));
         }
         return RaftConfigurationProto.parseFrom(latest.getValue().data().duplicate()).getPeersList().stream()
                 .anyMatch(peer -> peer.getId().equals(peerOf(log).getId()));
     }
 
     private static void copyEntries(LogStore from, LogStore to) throws IOException {
-        LogIndex outline = from.outline();
-        if (outline.base().index() > LogPosition.START.index()) {
-            to.restartAfter(outline.base());
+        LogIndex logIndex = from.logIndex();
+        if (logIndex.base().index() > LogPosition.START.index()) {
+            to.restartAfter(logIndex.base());
         }
-        while (to.durable() < outline.last().index()) {
-            from.read(to.durable() + 1, outline.last().index(), READ_BYTES).forEach(to::append);
+        while (to.durable() < logIndex.last().index()) {
+            from.read(to.durable() + 1, logIndex.last().index(), READ_BYTES).forEach(to::append);
             syncAll(to);
         }
     }
 
     private void finish(LogStore log, long knownTerm, boolean isSole) throws IOException {
-        LogPosition last = log.outline().last();
+        LogPosition last = log.logIndex().last();
         long term = isSole ? Math.max(knownTerm, last.term()) + 1 : last.term();
         log.vote(new Vote(term, ""));
         if (isSole) {
@@ -86,7 +86,7 @@ record LogContinuation(Disk disk, String server, int segmentBytes) {
     }
 
     private static void syncAll(LogStore log) throws IOException {
-        while (log.durable() < log.outline().last().index()) {
+        while (log.durable() < log.logIndex().last().index()) {
             log.sync();
         }
     }

@@ -25,7 +25,8 @@ final class MembershipChanges {
     private long ticks;
     private int rivalRequests;
 
-    MembershipChanges(GroupContext group, RatisServer ratis, PacketSender wire, Followers followers, LeaderRole leaderRole) {
+    MembershipChanges(
+            GroupContext group, RatisServer ratis, PacketSender wire, Followers followers, LeaderRole leaderRole) {
         this.group = group;
         this.ratis = ratis;
         this.wire = wire;
@@ -43,11 +44,11 @@ final class MembershipChanges {
 
     void asked(RaftPeerId newcomer) throws IOException {
         String server = Peers.serverOf(newcomer);
-        GroupContext.Roster roster = group.roster;
+        GroupContext.Roster livePeers = group.livePeers;
         if (!mayChange()
                 || ratis.members().contains(newcomer)
-                || !roster.admitted().contains(server)
-                || roster.removed().contains(server)) {
+                || !livePeers.admitted().contains(server)
+                || livePeers.removed().contains(server)) {
             return;
         }
         if (!isAlive(server)) {
@@ -67,7 +68,7 @@ final class MembershipChanges {
     }
 
     private void removeOne() throws IOException {
-        Set<String> removed = group.roster.removed();
+        Set<String> removed = group.livePeers.removed();
         for (String server : removed) {
             if (followers.voterOn(server).isPresent()) {
                 change(membersWithout(server), "has removed server '" + server + "'");

@@ -26,9 +26,9 @@ final class NodeSupervisor implements RaftNode.Owner {
     private final LogDirectory directory;
     private volatile @Nullable RaftNode node;
     private volatile @Nullable LogStore store;
-    private volatile @Nullable String trouble;
+    private volatile @Nullable String problem;
     private @Nullable DamagedLogException damage;
-    private boolean mayFound;
+    private boolean mayBootstrap;
     private boolean isClosed;
     private int retryTicks = RETRY_TICKS_MIN;
     private long failedAtIndex;
@@ -39,7 +39,7 @@ final class NodeSupervisor implements RaftNode.Owner {
         this.group = group;
         this.directory = new LogDirectory(
                 host.disk(), group.membership.directory(), owner, host.tuning().segmentBytes());
-        this.mayFound = group.membership.isFounding();
+        this.mayBootstrap = group.membership.isBootstrapping();
     }
 
     @Nullable
@@ -65,7 +65,7 @@ final class NodeSupervisor implements RaftNode.Owner {
                 group.events.committed(),
                 Set.of(),
                 List.of(),
-                trouble,
+                problem,
                 GroupStatus.Stored.NOTHING);
     }
 
@@ -86,7 +86,7 @@ final class NodeSupervisor implements RaftNode.Owner {
     private void start() throws IOException {
         LogStore opened = openLog();
         store = opened;
-        mayFound = false;
+        mayBootstrap = false;
         RaftStorage scratch = RatisSettings.emptyStorage(directory.path());
         RaftPeerId self = Peers.idOf(group.host.name(), opened.incarnation());
         BootstrapEntry.write(opened, group.membership, self);
@@ -109,10 +109,13 @@ final class NodeSupervisor implements RaftNode.Owner {
         if (damage != null) {
             setAside(damage);
         }
-        String founder =
-                mayFound && directory.isUnused() ? group.membership.founders().get(group.host.name()) : null;
+        String initialMember = mayBootstrap && directory.isUnused()
+                ? group.membership.initialMembers().get(group.host.name())
+                : null;
         directory.create(
-                founder != null ? founder : Long.toHexString(UUID.randomUUID().getLeastSignificantBits()));
+                initialMember != null
+                        ? initialMember
+                        : Long.toHexString(UUID.randomUUID().getLeastSignificantBits()));
         return directory.open(Long.MAX_VALUE);
     }
 
@@ -180,10 +183,10 @@ final class NodeSupervisor implements RaftNode.Owner {
                 : cause instanceof IOException ? "Check the disk" : "Please report this";
         String line = group.line(
                 "goes on without this server: " + cause + ". " + advice + "; the server tries again by itself");
-        if (trouble == null) {
+        if (problem == null) {
             group.host.log().write(Level.ERROR, line);
         }
-        trouble = line;
+        problem = line;
     }
 
     private void retryAfter(int ticks) {
@@ -195,13 +198,13 @@ final class NodeSupervisor implements RaftNode.Owner {
             return;
         }
         try {
-            if (trouble != null && directory.disk().usableBytes(directory.path()) < directory.segmentBytes()) {
+            if (problem != null && directory.disk().usableBytes(directory.path()) < directory.segmentBytes()) {
                 retryAfter(RETRY_TICKS_MIN);
                 return;
             }
             start();
-            if (trouble != null) {
-                trouble = null;
+            if (problem != null) {
+                problem = null;
                 group.log(Level.INFO, "has this server back");
             }
         } catch (IOException | RuntimeException | OutOfMemoryError e) {

@@ -42,7 +42,8 @@ record Packet(Kind kind, RaftPeerId from, RaftPeerId to, GenerationStamp stamp, 
     static byte[] head(Kind kind, RaftPeerId from, RaftPeerId to, GenerationStamp stamp) {
         ByteString sender = from.toByteString();
         ByteString receiver = to.toByteString();
-        ByteBuffer bytes = ByteBuffer.allocate(1 + 2 * Character.BYTES + sender.size() + receiver.size() + GenerationStamp.BYTES);
+        ByteBuffer bytes =
+                ByteBuffer.allocate(1 + 2 * Character.BYTES + sender.size() + receiver.size() + GenerationStamp.BYTES);
         bytes.put((byte) kind.ordinal());
         sender.copyTo(bytes.putChar((char) sender.size()));
         receiver.copyTo(bytes.putChar((char) receiver.size()));

@@ -39,10 +39,10 @@ final class Peers {
     }
 
     /** In the same order on each server. */
-    static List<RaftPeerId> foundersOf(Membership membership) {
-        return new TreeMap<>(membership.founders())
+    static List<RaftPeerId> initialMembersOf(Membership membership) {
+        return new TreeMap<>(membership.initialMembers())
                 .entrySet().stream()
-                        .map(founder -> idOf(founder.getKey(), founder.getValue()))
+                        .map(initialMember -> idOf(initialMember.getKey(), initialMember.getValue()))
                         .toList();
     }
 }

@@ -53,7 +53,7 @@ final class PipelinedAppender extends ThreadlessAppender {
     private final FollowerInfo follower;
     private final long term;
     private final Queue<Sent> unanswered = new ArrayDeque<>();
-    private final AppendBatching pace = new AppendBatching(System.nanoTime());
+    private final AppendBatching batching = new AppendBatching(System.nanoTime());
     private volatile boolean isRunning = true;
     private volatile long answeredCall;
     private long lastCall;
@@ -170,18 +170,18 @@ final class PipelinedAppender extends ThreadlessAppender {
             return Long.MAX_VALUE;
         }
         Sent oldest = unanswered.peek();
-        return Math.max(pace.usualNanos(), oldest == null ? 0 : nowNanos - oldest.nanos());
+        return Math.max(batching.usualNanos(), oldest == null ? 0 : nowNanos - oldest.nanos());
     }
 
     /** Notes a new block that no commit needs this follower for. One that is catching up is not slowed down. */
     void gather(long firstIndex, int bytes) {
         if (next == firstIndex || isGathering()) {
-            pace.gather(bytes);
+            batching.gather(bytes);
         }
     }
 
     private boolean isGathering() {
-        return pace.isGathering(System.nanoTime());
+        return batching.isGathering(System.nanoTime());
     }
 
     /** Sends entries unless they are being gathered; returns false if they are. */
@@ -195,8 +195,8 @@ final class PipelinedAppender extends ThreadlessAppender {
 
     /** Sends what the window has room for. Never waits for the device. */
     void sendEntries() {
-        pace.endGathering();
-        for (LogIndex log = store.outline(); maySend(log); ) {
+        batching.endGathering();
+        for (LogIndex log = store.logIndex(); maySend(log); ) {
             List<Entry> entries = store.recent(next, lastToSend(log), REQUEST_BYTES);
             if (entries.isEmpty()) {
                 tasks.execute(this::sendOldEntries);
@@ -207,7 +207,7 @@ final class PipelinedAppender extends ThreadlessAppender {
     }
 
     private void sendOldEntries() throws IOException {
-        LogIndex log = store.outline();
+        LogIndex log = store.logIndex();
         try {
             if (maySend(log)) {
                 sendNext(log, store.read(next, lastToSend(log), REQUEST_BYTES));
@@ -245,7 +245,7 @@ final class PipelinedAppender extends ThreadlessAppender {
 
     private void sendNext(LogIndex log, List<Entry> entries) {
         Sent sent = new Sent(next, next + entries.size() - 1, send(log.markAt(next - 1), entries), System.nanoTime());
-        pace.sent(sent.nanos());
+        batching.sent(sent.nanos());
         unanswered.add(sent);
         unansweredBytes += sent.bytes();
         next = sent.last() + 1;
@@ -266,7 +266,7 @@ final class PipelinedAppender extends ThreadlessAppender {
     }
 
     private void sendHeartbeat() {
-        LogIndex log = store.outline();
+        LogIndex log = store.logIndex();
         if (next <= log.base().index()) {
             probeAt(log.base().index() + 1);
         }
@@ -317,7 +317,7 @@ final class PipelinedAppender extends ThreadlessAppender {
     }
 
     private void acknowledge(long index) {
-        LogIndex log = store.outline();
+        LogIndex log = store.logIndex();
         if (index <= matched() || index > log.last().index()) {
             return;
         }
@@ -325,7 +325,7 @@ final class PipelinedAppender extends ThreadlessAppender {
         while (!unanswered.isEmpty() && unanswered.element().last() <= index) {
             Sent sent = unanswered.remove();
             unansweredBytes -= sent.bytes();
-            pace.answered(System.nanoTime() - sent.nanos());
+            batching.answered(System.nanoTime() - sent.nanos());
         }
         stuckTicks = 0;
         next = Math.max(next, index + 1);
@@ -335,7 +335,7 @@ final class PipelinedAppender extends ThreadlessAppender {
     }
 
     private void goBack(AppendReply answer) {
-        LogIndex log = store.outline();
+        LogIndex log = store.logIndex();
         probeAt(Math.min(answer.index(), next));
         if (next > log.base().index()) {
             sendHeartbeat();

@@ -71,7 +71,7 @@ final class Proposals {
     /** Called while the worker waits, under the lock with which Ratis changes its role. */
     private boolean admit(Proposal proposal) {
         if (!events.leads(proposal.term())
-                || !proposal.admitAt(store.outline().last().index() + 1)) {
+                || !proposal.admitAt(store.logIndex().last().index() + 1)) {
             return false;
         }
         if (proposal.isAppended()) {

@@ -90,17 +90,17 @@ final class RaftNode implements PeerRpc.Sender {
     }
 
     void start(RaftStorage scratch) throws IOException {
-        LogIndex outline = store.outline();
+        LogIndex logIndex = store.logIndex();
         LogPosition checkpoint = group.checkpoint();
         group.events.committed(
-                outline.contains(checkpoint)
+                logIndex.contains(checkpoint)
                         ? checkpoint.index()
-                        : outline.base().index());
+                        : logIndex.base().index());
         RaftLog log =
                 new StoredRaftLog(ratis.division(), store, syncer, plug, group.events, tasks, followers::flushSoon);
         log.open(group.events.committed(), entry -> {});
         plug.install(log, scratch);
-        outline.members().values().forEach(plug::addConfiguration);
+        logIndex.members().values().forEach(plug::addConfiguration);
         oldCopies.members(ratis.members());
         syncer.start();
         ratis.start();
@@ -175,7 +175,7 @@ final class RaftNode implements PeerRpc.Sender {
         if (needsNoTimeout && group.isEligible && ratis.info().isFollower()) {
             ratis.startElection(StartLeaderElectionRequestProto.newBuilder()
                     .setServerRequest(wire.address(ratis.self(), ratis.self()))
-                    .setLeaderLastEntry(Protos.of(store.outline().last()))
+                    .setLeaderLastEntry(Protos.of(store.logIndex().last()))
                     .build());
         }
     }
@@ -236,12 +236,12 @@ final class RaftNode implements PeerRpc.Sender {
         long committed = Math.max(group.events.committed(), progress.committedAtLeader());
         Set<String> voters = voters();
         String leader = leader();
-        String trouble = leader != null || voters.contains(group.host.name())
+        String problem = leader != null || voters.contains(group.host.name())
                 ? null
                 : group.line("has not admitted this server yet: start a majority of its other members");
         List<GroupStatus.Follower> others =
                 followers.voters().map(follower -> follower.status(committed)).toList();
-        return new GroupStatus(ratis.info().getCurrentTerm(), leader, committed, voters, others, trouble, stored());
+        return new GroupStatus(ratis.info().getCurrentTerm(), leader, committed, voters, others, problem, stored());
     }
 
     private Set<String> voters() {
@@ -258,8 +258,8 @@ final class RaftNode implements PeerRpc.Sender {
     }
 
     private GroupStatus.Stored stored() {
-        LogIndex outline = store.outline();
+        LogIndex logIndex = store.logIndex();
         String votedFor = Peers.serverOf(RaftPeerId.valueOf(store.vote().candidate()));
-        return new GroupStatus.Stored(outline.base().index() + 1, outline.last(), store.bytes(), votedFor);
+        return new GroupStatus.Stored(logIndex.base().index() + 1, logIndex.last(), store.bytes(), votedFor);
     }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** A replica as its owner sees it: passes each call to the thread and the node that it is for. Thread-safe. */
 final class RatisReplica implements ReplicatedLog {
     /** Ends a hand-over whose node has ended meanwhile. */
-    private static final int HAND_OVER_TICKS_MAX = 50;
+    private static final int TRANSFER_TICKS_MAX = 50;
 
     private final GroupContext group;
     private final NodeSupervisor supervisor;
@@ -123,13 +123,13 @@ final class RatisReplica implements ReplicatedLog {
     }
 
     @Override
-    public CompletableFuture<Void> handOver(String server) {
+    public CompletableFuture<Void> transferLeadership(String server) {
         RaftNode node = supervisor.node();
         if (node == null) {
             return CompletableFuture.failedFuture(new IllegalStateException(group.line("is not led by this server")));
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
-        node.tasks.execute(() -> node.leaderRole.handOver(server).whenComplete((nothing, failure) -> {
+        node.tasks.execute(() -> node.leaderRole.transferLeadership(server).whenComplete((nothing, failure) -> {
             if (failure == null || server.equals(node.leader())) {
                 done.complete(null);
             } else {
@@ -137,12 +137,12 @@ final class RatisReplica implements ReplicatedLog {
                 node.tasks.execute(node.proposals::writeWaiting);
             }
         }));
-        return done.orTimeout(group.nanos(HAND_OVER_TICKS_MAX), TimeUnit.NANOSECONDS);
+        return done.orTimeout(group.nanos(TRANSFER_TICKS_MAX), TimeUnit.NANOSECONDS);
     }
 
     @Override
     public void members(Set<String> servers, Set<String> removed) {
-        group.roster = new GroupContext.Roster(Set.copyOf(servers), Set.copyOf(removed));
+        group.livePeers = new GroupContext.Roster(Set.copyOf(servers), Set.copyOf(removed));
     }
 
     @Override

@@ -81,7 +81,7 @@ final class StoredRaftLog extends RaftLogBase {
         if (isLeader) {
             onLeaderCommit.run();
         }
-        return ownBytes.get() >= APPLY_BATCH_BYTES || store.outline().members().higherKey(before) != null;
+        return ownBytes.get() >= APPLY_BATCH_BYTES || store.logIndex().members().higherKey(before) != null;
     }
 
     /** Entries that are here already may still be on their way to the device, so the answer waits for them, too. */
@@ -89,14 +89,14 @@ final class StoredRaftLog extends RaftLogBase {
     protected List<CompletableFuture<Long>> appendImpl(List<LogEntryProto> entries) {
         for (LogEntryProto proto : entries) {
             Entry entry = Protos.entryOf(proto);
-            if (!store.outline().contains(entry.mark())) {
+            if (!store.logIndex().contains(entry.mark())) {
                 truncateImpl(entry.index());
                 store.append(entry);
             }
         }
         long last = entries.get(entries.size() - 1).getIndex();
         // Ratis has dropped the members of all later entries, even if the request was a repetition and these stay.
-        store.outline().members().tailMap(last, false).values().forEach(plug::addConfiguration);
+        store.logIndex().members().tailMap(last, false).values().forEach(plug::addConfiguration);
         return List.of(syncer.whenDurable(last));
     }
 
@@ -134,7 +134,7 @@ final class StoredRaftLog extends RaftLogBase {
         if (own != null) {
             return own;
         }
-        Entry members = store.outline().members().get(index);
+        Entry members = store.logIndex().members().get(index);
         return members != null
                 ? Protos.of(members)
                 : LogEntryProto.newBuilder()
@@ -156,7 +156,7 @@ final class StoredRaftLog extends RaftLogBase {
     public LogEntryHeader[] getEntries(long startIndex, long endIndex) {
         List<LogEntryHeader> headers = new ArrayList<>();
         for (Entry members :
-                store.outline().members().subMap(startIndex, endIndex).values()) {
+                store.logIndex().members().subMap(startIndex, endIndex).values()) {
             headers.add(LogEntryHeader.valueOf(termIndexOf(members.mark()), LogEntryBodyCase.CONFIGURATIONENTRY));
         }
         return headers.toArray(LogEntryHeader.EMPTY_ARRAY);
@@ -164,18 +164,18 @@ final class StoredRaftLog extends RaftLogBase {
 
     @Override
     public boolean contains(TermIndex place) {
-        return store.outline().contains(new LogPosition(place.getTerm(), place.getIndex()));
+        return store.logIndex().contains(new LogPosition(place.getTerm(), place.getIndex()));
     }
 
     @Override
     public @Nullable TermIndex getTermIndex(long index) {
-        LogIndex outline = store.outline();
-        return outline.knows(index) ? termIndexOf(outline.markAt(index)) : null;
+        LogIndex logIndex = store.logIndex();
+        return logIndex.knows(index) ? termIndexOf(logIndex.markAt(index)) : null;
     }
 
     @Override
     public TermIndex getLastEntryTermIndex() {
-        return termIndexOf(store.outline().last());
+        return termIndexOf(store.logIndex().last());
     }
 
     private static TermIndex termIndexOf(LogPosition mark) {
@@ -184,12 +184,12 @@ final class StoredRaftLog extends RaftLogBase {
 
     @Override
     public long getStartIndex() {
-        return store.outline().base().index() + 1;
+        return store.logIndex().base().index() + 1;
     }
 
     @Override
     public long getNextIndex() {
-        return store.outline().last().index() + 1;
+        return store.logIndex().last().index() + 1;
     }
 
     @Override

@@ -95,7 +95,7 @@ final class Syncer {
         if (first != null
                 && (first.index() <= store.durable() || first.durable().isDone())) {
             waiters.remove().durable().complete(first.index());
-        } else if (store.durable() < store.outline().last().index()) {
+        } else if (store.durable() < store.logIndex().last().index()) {
             onDevice(store::sync);
             onSynced.run();
         } else {

@@ -20,7 +20,13 @@ final class Voter {
     private final ElectionGate gate;
     private final GroupProgress progress;
 
-    Voter(RatisServer ratis, RatisFaults faults, LogStore store, PacketSender wire, ElectionGate gate, GroupProgress progress) {
+    Voter(
+            RatisServer ratis,
+            RatisFaults faults,
+            LogStore store,
+            PacketSender wire,
+            ElectionGate gate,
+            GroupProgress progress) {
         this.ratis = ratis;
         this.faults = faults;
         this.store = store;
@@ -53,7 +59,7 @@ final class Voter {
 
     /** A replica that needs no vote but its own has missed nothing. */
     private boolean hasMissedAdmission(RaftPeerId candidate, RequestVoteRequestProto request) {
-        LogPosition own = store.outline().last();
+        LogPosition own = store.logIndex().last();
         TermIndexProto other = request.getCandidateLastEntry();
         boolean isBehind =
                 other.getTerm() == own.term() ? other.getIndex() > own.index() : other.getTerm() > own.term();

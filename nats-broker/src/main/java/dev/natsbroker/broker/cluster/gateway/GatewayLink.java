@@ -87,7 +87,7 @@ final class GatewayLink implements LinkedSink {
             return false;
         }
         Staging target = link.staging(batch);
-        if (!link.hasRoom(target, batch)) {
+        if (!link.hasSpace(target, batch)) {
             return false;
         }
         link.begin(target, batch);

@@ -196,16 +196,16 @@ final class InboundGateway extends Gateway {
 
     /** The way through the other cluster may have been faster than the route on which the requester's server tells that it listens. */
     private void publishReply(Message reply, MatchCache receivers) {
-        LinkSink way = gateways().events().missingWayOf(reply, receivers);
+        LinkSink trace = gateways().events().missingWayOf(reply, receivers);
         GatewayReplies.arrive(reply);
-        if (way == null) {
+        if (trace == null) {
             publish(reply, receivers);
             return;
         }
         // As a subscription, so that the route takes the reply once even if the real one arrives meanwhile.
         int offset = reply.subjectOffset();
         byte[] subject = Arrays.copyOfRange(reply.subjectBuffer(), offset, offset + reply.subjectLength());
-        Subscription standIn = new Subscription(way, subject, null, STAND_IN_SID);
+        Subscription standIn = new Subscription(trace, subject, null, STAND_IN_SID);
         receivers.account().interest().add(standIn);
         try {
             publish(reply, receivers);

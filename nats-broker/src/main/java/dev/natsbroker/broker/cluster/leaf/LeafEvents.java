@@ -60,7 +60,8 @@ final class LeafEvents {
         }
     }
 
-    private SenderInfo describe(PeerHandshake said, String account, @Nullable String user, @Nullable SignedUser signed) {
+    private SenderInfo describe(
+            PeerHandshake said, String account, @Nullable String user, @Nullable SignedUser signed) {
         PeerFigures socket = figures(said);
         return new SenderInfo(
                 socket.start(),

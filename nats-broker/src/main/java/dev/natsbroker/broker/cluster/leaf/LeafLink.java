@@ -145,7 +145,7 @@ final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
     }
 
     @Override
-    public @Nullable DeliveryDenial obstacleTo(Message message) {
+    public @Nullable DeliveryDenial denialOf(Message message) {
         if (!peer.rules().maySend(message.subjectBuffer(), message.subjectOffset(), message.subjectLength())) {
             return peer.isHub() ? DeliveryDenial.PUBLISH_DENIED : DeliveryDenial.SUBSCRIPTION_DENIES;
         }
@@ -166,7 +166,7 @@ final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
             return false;
         }
         Staging target = link.staging(batch);
-        if (!link.hasRoom(target, batch)) {
+        if (!link.hasSpace(target, batch)) {
             return false;
         }
         if (from.isForGroupsOnly()) {

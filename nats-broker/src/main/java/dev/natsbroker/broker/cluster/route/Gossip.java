@@ -37,7 +37,7 @@ final class Gossip {
             if (!other.id().equals(said.serverId())) {
                 other.routes().stream()
                         .findFirst()
-                        .ifPresent(way -> tell(other, way, told.with("gossip_mode", modeFor(route, way))));
+                        .ifPresent(via -> tell(other, via, told.with("gossip_mode", modeFor(route, via))));
             }
         }
     }
@@ -50,16 +50,16 @@ final class Gossip {
         for (ClusterPeer other : all) {
             if (other != peer && other.isConnected() && !other.isLeaving()) {
                 PeerHandshake told = about(other.routes().get(0), other.info()).with("gossip_mode", DISABLED);
-                peer.routes().stream().findFirst().ifPresent(way -> tell(peer, way, told));
+                peer.routes().stream().findFirst().ifPresent(via -> tell(peer, via, told));
             }
         }
     }
 
     /** A nats-server opens only what it hears of: the pool, or the connection of one pinned account. Ours opens them all. */
-    private static void tell(ClusterPeer peer, Route way, PeerHandshake told) {
-        way.tell(told);
+    private static void tell(ClusterPeer peer, Route via, PeerHandshake told) {
+        via.tell(told);
         if (RouteChecks.isOfOtherKind(peer.info()) && told.number("route_pool_size") > 0) {
-            peer.pinnedSlots().forEach(slot -> way.tell(slot.addTo(told)));
+            peer.pinnedSlots().forEach(slot -> via.tell(slot.addTo(told)));
         }
     }
 
@@ -71,11 +71,11 @@ final class Gossip {
                 .with("ip", addressOf(route, said));
     }
 
-    private static int modeFor(Route route, Route way) {
+    private static int modeFor(Route route, Route via) {
         if (route.request() != null) {
             return OVERRIDE; // it is configured here
         }
-        RouteRequest other = way.request();
+        RouteRequest other = via.request();
         return other != null && other.isConfigured() ? OVERRIDE : DISABLED;
     }
 

@@ -23,16 +23,16 @@ final class ReplyRoutes {
         RouteLink found = null;
         for (int i = 0; i < open.size(); i++) {
             Route route = open.get(i);
-            RouteLink way = GatewayReplies.isFor(reply, route.shortName()) ? route.wayOf(receivers.account()) : null;
-            if (way == null) {
+            RouteLink link = GatewayReplies.isFor(reply, route.shortName()) ? route.wayOf(receivers.account()) : null;
+            if (link == null) {
                 continue;
             }
-            if (Router.plainSubscription(way, buffer, offset, length, receivers) != null) {
+            if (Router.plainSubscription(link, buffer, offset, length, receivers) != null) {
                 return null;
             }
             // With pools of different sizes there are two: messages go where the other server's interest comes from.
-            if (found == null || way.remote().size() > 0) {
-                found = way;
+            if (found == null || link.remote().size() > 0) {
+                found = link;
             }
         }
         if (found == null || !Subjects.isValidPublish(buffer, offset, length)) {

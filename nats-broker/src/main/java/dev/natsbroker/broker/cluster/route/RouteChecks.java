@@ -100,6 +100,7 @@ final class RouteChecks {
                 ? RouteRejection.told(
                         "Invalid route pool index: " + slot.index() + " - pool size is " + poolSize,
                         CloseReason.PROTOCOL_VIOLATION)
-                : RouteRejection.told("No route for account \"" + slot.account() + "\"", CloseReason.PROTOCOL_VIOLATION);
+                : RouteRejection.told(
+                        "No route for account \"" + slot.account() + "\"", CloseReason.PROTOCOL_VIOLATION);
     }
 }

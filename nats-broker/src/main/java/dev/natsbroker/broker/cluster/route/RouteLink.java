@@ -106,7 +106,7 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
     }
 
     @Override
-    public @Nullable DeliveryDenial obstacleTo(Message message) {
+    public @Nullable DeliveryDenial denialOf(Message message) {
         return route.withholds(message) ? DeliveryDenial.SUBSCRIPTION_DENIES : null;
     }
 
@@ -116,7 +116,7 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
             return false;
         }
         Staging target = link.staging(batch);
-        if (!link.hasRoom(target, batch)) {
+        if (!link.hasSpace(target, batch)) {
             return false;
         }
         link.begin(target, batch);

@@ -39,7 +39,8 @@ public final class RouteService implements AutoCloseable {
     private final Routes routes;
     private final List<RouteRequest> configured;
 
-    private RouteService(PeerPort port, PeerHandshake self, PeerHost host, Routes routes, List<RouteRequest> configured) {
+    private RouteService(
+            PeerPort port, PeerHandshake self, PeerHost host, Routes routes, List<RouteRequest> configured) {
         this.port = port;
         this.self = self;
         this.host = host;

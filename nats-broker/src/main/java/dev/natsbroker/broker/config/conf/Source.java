@@ -140,7 +140,9 @@ final class Source {
 
     /** An error about a character that cannot stand here, which names it if it is easily taken for another one. */
     ConfigException unexpected(int character, String reason) {
-        return ConfusableCharacters.isLikely(character) ? errorAt(offset - width, ConfusableCharacters.outsideQuotes(character)) : error(reason);
+        return ConfusableCharacters.isLikely(character)
+                ? errorAt(offset - width, ConfusableCharacters.outsideQuotes(character))
+                : error(reason);
     }
 
     /** Fails if the item so far, which began with a plain quote, has a line that ends with a curly one. */

@@ -36,7 +36,7 @@ import java.util.function.Consumer;
 final class CatalogApi {
 
     private static final int STREAM = 2;
-    private static final Duration ADOPTION_PATIENCE = Duration.ofSeconds(4);
+    private static final Duration ADOPTION_TIMEOUT = Duration.ofSeconds(4);
 
     private final ApiContext context;
     private final ClusterNode node;
@@ -50,13 +50,13 @@ final class CatalogApi {
         return ClusterEndpoints.memberOf(node).meta();
     }
 
-    private StreamQueries inquiries() {
-        return ClusterEndpoints.memberOf(node).inquiries();
+    private StreamQueries queries() {
+        return ClusterEndpoints.memberOf(node).queries();
     }
 
     /** An answer with the info of a stream, once it runs as the catalog says. */
     CompletableFuture<ApiResponse.Builder> info(String type, StreamKey key) {
-        return inquiries()
+        return queries()
                 .info(key, context.serverVersion())
                 .thenApply(json -> ApiResponse.of(type).inline(json.getBytes(StandardCharsets.UTF_8)));
     }
@@ -67,7 +67,7 @@ final class CatalogApi {
         StreamKey key = request.stream(STREAM);
         StreamConfigRules.checkCreateRequest(wanted.config(), key.name());
         boolean isNew = meta().catalog().find(key) == null;
-        return inquiries()
+        return queries()
                 .originOf(key)
                 .thenCompose(cluster -> new StreamDecisions(meta()).create(request.account(), wanted, cluster))
                 .thenCompose(revision -> info("stream_create_response", key))
@@ -79,7 +79,7 @@ final class CatalogApi {
                 StreamConfigRequest.read(request.body(), request.served().unknownFields());
         StreamKey key = request.stream(STREAM);
         StreamConfig config = new Admission(meta().catalog(), request.account()).forUpdate(wanted, key.name());
-        return inquiries()
+        return queries()
                 .check(meta().catalog().require(key), config)
                 .thenCompose(fits -> new StreamDecisions(meta()).update(request.account(), wanted, key.name()))
                 .thenCompose(revision -> info("stream_update_response", key))
@@ -92,14 +92,14 @@ final class CatalogApi {
         return new StreamDecisions(meta())
                 .delete(stream.key())
                 .thenCompose(revision ->
-                        inquiries().infos(List.of(stream))) // its leader answers when it has stopped the stream
+                        queries().infos(List.of(stream))) // its leader answers when it has stopped the stream
                 .thenApply(nothing -> StreamApi.success("stream_delete_response"));
     }
 
     /** The meta leader restores the stream as a single server does. The cluster then adopts it, and moves it to where it belongs. */
     CompletionStage<ApiResponse> restore(ApiRequest request) {
         StreamKey key = request.stream(STREAM);
-        CompletableFuture<String> origin = inquiries().originOf(key);
+        CompletableFuture<String> origin = queries().originOf(key);
         Consumer<StreamConfig> check = config -> {
             if (meta().catalog().find(key) != null) {
                 throw JetStreamError.STREAM_NAME_EXIST_RESTORE_FAILED.toException();
@@ -114,7 +114,7 @@ final class CatalogApi {
         Catalog catalog = meta().catalog();
         return ClusterEndpoints.memberOf(node)
                 .adopt(restored)
-                .thenCompose(offered -> node.attempts().await(ADOPTION_PATIENCE, () -> catalog.find(key) != null))
+                .thenCompose(offered -> node.attempts().await(ADOPTION_TIMEOUT, () -> catalog.find(key) != null))
                 .thenCompose(isKnown -> {
                     if (!catalog.require(key).created().equals(restored.created())) {
                         throw JetStreamError.STREAM_NAME_EXIST_RESTORE_FAILED.toException();
@@ -138,9 +138,9 @@ final class CatalogApi {
                         StreamListApi.SUBJECTS_MAX,
                         stream -> stream.config().subjects().size());
         ClusterMember member = ClusterEndpoints.memberOf(node);
-        return inquiries()
+        return queries()
                 .listed(page.items())
-                .thenCompose(infos -> inquiries()
+                .thenCompose(infos -> queries()
                         .offline(page.items().stream()
                                 .filter(stream ->
                                         !infos.containsKey(stream.config().name()))
@@ -160,7 +160,7 @@ final class CatalogApi {
                 continue;
             }
             missing.add(stream.config().name());
-            if (stream.site().isOfflineIn(member.meta().roster())) {
+            if (stream.assignment().isOfflineIn(member.meta().livePeers())) {
                 shown.add(GoJson.compactText(member.catalogInfos().ofOffline(stream)));
             }
         }
@@ -186,7 +186,7 @@ final class CatalogApi {
     CompletionStage<ApiResponse> accountInfo(ApiRequest request) {
         JetStreamAccount account = request.account();
         List<StreamRecord> streams = meta().catalog().streamsOf(account.name());
-        List<Usage> usage = meta().roster().usage().stream()
+        List<Usage> usage = meta().livePeers().usage().stream()
                 .filter(each -> each.account().equals(account.name()))
                 .toList();
         return new AccountApi(context).info(request, (name, limits) -> {

@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 final class ClusterDispatch {
 
     /** Below the two seconds that clients wait by default. */
-    private static final Duration PATIENCE = Duration.ofMillis(1_500);
+    private static final Duration TIMEOUT = Duration.ofMillis(1_500);
     /** A replica that can show a stream without its leader does so before the others refuse. */
-    private static final Duration REPLICA_PATIENCE = Duration.ofMillis(1_200);
+    private static final Duration REPLICA_TIMEOUT = Duration.ofMillis(1_200);
 
-    private static final Duration OFFLINE_PATIENCE = Duration.ofMillis(500);
-    private static final Duration SUCCESSOR_PATIENCE = Duration.ofMillis(500);
+    private static final Duration OFFLINE_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration SUCCESSOR_TIMEOUT = Duration.ofMillis(500);
     private static final int WAITING_MAX = 1_024;
     private static final int WAITING_BYTES_MAX = 16 << 20;
 
@@ -58,7 +58,7 @@ final class ClusterDispatch {
         }
         ClusterMember member = node.member();
         if (member != null && request.origin() != null && placesStream(endpoint)) {
-            member.inquiries().tellOrigin(endpoint.streamOf(request));
+            member.queries().tellOrigin(endpoint.streamOf(request));
         }
         switch (leaderFor(endpoint, request)) {
             case SELF -> answer(endpoint, request);
@@ -79,7 +79,7 @@ final class ClusterDispatch {
     /** Whether the meta leader is another server, which gives the answers that all could give. */
     boolean leavesToMetaLeader() {
         ClusterMember member = node.member();
-        return member != null && otherIn(member.meta().roster().leaderOf(MetaGroup.ID)) == Leader.OTHER;
+        return member != null && otherIn(member.meta().livePeers().leaderOf(MetaGroup.ID)) == Leader.OTHER;
     }
 
     private Leader leaderFor(ApiEndpoint endpoint, ApiRequest request) {
@@ -87,16 +87,16 @@ final class ClusterDispatch {
         if (member == null) {
             return Leader.NONE;
         }
-        LivePeers roster = member.meta().roster();
+        LivePeers livePeers = member.meta().livePeers();
         StreamRecord stream = streamOf(endpoint, request);
         if (stream == null) {
             boolean isOwn = member.meta().group().isLeader() || endpoint.scope() == ApiEndpoint.Scope.SERVER;
-            return isOwn ? Leader.SELF : otherIn(roster.leaderOf(MetaGroup.ID));
+            return isOwn ? Leader.SELF : otherIn(livePeers.leaderOf(MetaGroup.ID));
         }
-        if (member.inquiries().runsHere(stream.key())) {
+        if (member.queries().runsHere(stream.key())) {
             return Leader.SELF;
         }
-        return stream.frozenAt() == 0 ? otherIn(stream.site().leaderIn(roster)) : Leader.NONE;
+        return stream.frozenAt() == 0 ? otherIn(stream.assignment().leaderIn(livePeers)) : Leader.NONE;
     }
 
     private Leader otherIn(@Nullable String leader) {
@@ -127,11 +127,11 @@ final class ClusterDispatch {
         }
         StreamRecord stream = streamOf(endpoint, request);
         boolean wasOwn =
-                stream != null && ClusterEndpoints.memberOf(node).inquiries().restsHere(stream);
+                stream != null && ClusterEndpoints.memberOf(node).queries().restsHere(stream);
         waiting++;
         waitingBytes += request.size();
         node.attempts()
-                .await(patienceFor(stream), () -> leaderFor(endpoint, request) != Leader.NONE)
+                .await(timeoutFor(stream), () -> leaderFor(endpoint, request) != Leader.NONE)
                 .thenRun(() -> {
                     waiting--;
                     waitingBytes -= request.size();
@@ -150,23 +150,25 @@ final class ClusterDispatch {
     /** The successor has left the request to this server if it came before the news of the hand-over. If not, its answer is the first. */
     private void refuseLate(ApiEndpoint endpoint, ApiRequest request) {
         node.attempts()
-                .pace()
+                .clusterClock()
                 .after(
-                        SUCCESSOR_PATIENCE,
+                        SUCCESSOR_TIMEOUT,
                         context.lane(),
                         () -> queue.accept(endpoint.answeredBy(same -> Retries.unavailable()), request));
     }
 
-    private Duration patienceFor(@Nullable StreamRecord stream) {
+    private Duration timeoutFor(@Nullable StreamRecord stream) {
         if (stream != null && isOffline(stream)) {
-            return OFFLINE_PATIENCE;
+            return OFFLINE_TIMEOUT;
         }
-        return stream != null && stream.site().servers().contains(context.serverName()) ? REPLICA_PATIENCE : PATIENCE;
+        return stream != null && stream.assignment().servers().contains(context.serverName())
+                ? REPLICA_TIMEOUT
+                : TIMEOUT;
     }
 
     private boolean isOffline(StreamRecord stream) {
-        LivePeers roster = ClusterEndpoints.memberOf(node).meta().roster();
-        return stream.site().isOfflineIn(roster);
+        LivePeers livePeers = ClusterEndpoints.memberOf(node).meta().livePeers();
+        return stream.assignment().isOfflineIn(livePeers);
     }
 
     private void refuse(ApiEndpoint endpoint, ApiRequest request) {
@@ -182,7 +184,7 @@ final class ClusterDispatch {
         }
         CompletableFuture<FollowedStream> info =
                 stream != null && endpoint.pattern().startsWith("STREAM.INFO.")
-                        ? ClusterEndpoints.memberOf(node).inquiries().infoOfReplica(stream)
+                        ? ClusterEndpoints.memberOf(node).queries().infoOfReplica(stream)
                         : null;
         return info == null
                 ? Retries.unavailable()

@@ -20,10 +20,10 @@ record LinearizableRead(ClusterNode node, ApiEndpoint single) implements ApiHand
     public ApiHandler arrived(ApiRequest request) {
         ClusterMember member = ClusterEndpoints.memberOf(node);
         StreamKey key = single.streamOf(request);
-        CompletableFuture<Boolean> confirmation = Retries.guarded(() -> member.inquiries()
+        CompletableFuture<Boolean> confirmation = Retries.guarded(() -> member.queries()
                 .confirmLead(member.meta().catalog().require(key).key()));
         return same -> confirmation.thenCompose(
-                confirmed -> member.inquiries().runsHere(key) ? single.handler().handle(same) : Retries.unavailable());
+                confirmed -> member.queries().runsHere(key) ? single.handler().handle(same) : Retries.unavailable());
     }
 
     @Override

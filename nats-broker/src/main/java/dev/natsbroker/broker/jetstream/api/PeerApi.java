@@ -68,14 +68,14 @@ final class PeerApi {
         }
         StreamKey key = endpoint.streamOf(request);
         CompletableFuture<Boolean> found = request.tokenCount() > CONSUMER
-                ? member().inquiries().requireConsumer(key, request.token(CONSUMER))
+                ? member().queries().requireConsumer(key, request.token(CONSUMER))
                 : CompletableFuture.completedFuture(true);
         return found.thenCompose(exists -> moveOff(catalog().require(key), wanted))
                 .thenApply(revision -> StreamApi.success(endpoint.type()));
     }
 
     private CompletableFuture<Long> moveOff(StreamRecord stream, PeerRequest wanted) {
-        String server = wanted.serverAmong(stream.site().servers(), JetStreamError.CLUSTER_PEER_NOT_MEMBER);
+        String server = wanted.serverAmong(stream.assignment().servers(), JetStreamError.CLUSTER_PEER_NOT_MEMBER);
         return moves().withinCluster(stream.key(), Set.of(server))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         Retries.causeOf(failure) instanceof JetStreamException refusal
@@ -97,7 +97,7 @@ final class PeerApi {
                 succeeding(
                         "SERVER.REMOVE",
                         "meta_server_remove_response",
-                        request -> member().upkeep().remove(serverOf(request))),
+                        request -> member().maintenance().remove(serverOf(request))),
                 succeeding("SERVER.EVACUATE", "meta_server_evacuate_response", this::evacuate),
                 ofSystem("ACCOUNT.PURGE.*", "account_purge_response", this::purge),
                 ofSystem("ACCOUNT.STREAM.MOVE.*.*", "stream_update_response", this::move),
@@ -155,7 +155,7 @@ final class PeerApi {
 
     /** A request without a server leaves the choice to the cluster, which takes one that lacks the tags if there is one. */
     private String serverToLeave(StreamRecord stream, PeerRequest wanted) {
-        List<String> servers = stream.site().servers();
+        List<String> servers = stream.assignment().servers();
         if (!wanted.namesServer()) {
             return servers.stream()
                     .filter(name -> !wanted.tags().stream()

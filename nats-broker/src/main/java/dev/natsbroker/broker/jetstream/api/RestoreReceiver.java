@@ -41,7 +41,7 @@ final class RestoreReceiver {
         CompletableFuture<ApiResponse> complete(StreamEntry restored, ApiResponse answer);
     }
 
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final byte[] NOTHING = {};
     private static final String TYPE = "stream_create_response";
 
@@ -87,7 +87,7 @@ final class RestoreReceiver {
 
     private void restartTimer() {
         context.lane().timers().cancel(timer);
-        timer = context.lane().timers().after(PATIENCE_NANOS, this::giveUp);
+        timer = context.lane().timers().after(TIMEOUT_NANOS, this::giveUp);
     }
 
     private void giveUp() {
@@ -144,7 +144,7 @@ final class RestoreReceiver {
                 if (entry.isMessage()) {
                     messages.add(messageOf(entry));
                 } else if (entry.text().equals(ArchiveEntry.STATE)) {
-                    restore.requireRoomFor(StreamState.read(entry.payload()).bytes());
+                    restore.requireSpaceFor(StreamState.read(entry.payload()).bytes());
                 } else if (entry.text().startsWith(ArchiveEntry.CONSUMERS)) {
                     restore.add(
                             entry.text().substring(ArchiveEntry.CONSUMERS.length()),

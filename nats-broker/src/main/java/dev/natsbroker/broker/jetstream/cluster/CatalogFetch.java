@@ -21,14 +21,14 @@ final class CatalogFetch {
     private final ClusterContext cluster;
     private final StoreIdentity identity;
     private final MetaGroup meta;
-    private final GroupMembership seat;
+    private final GroupMembership membership;
     private boolean isFetching;
 
-    CatalogFetch(ClusterContext cluster, StoreIdentity identity, MetaGroup meta, GroupMembership seat) {
+    CatalogFetch(ClusterContext cluster, StoreIdentity identity, MetaGroup meta, GroupMembership membership) {
         this.cluster = cluster;
         this.identity = identity;
         this.meta = meta;
-        this.seat = seat;
+        this.membership = membership;
     }
 
     void start() {
@@ -41,12 +41,12 @@ final class CatalogFetch {
 
     /** Called about once a second. */
     void review() {
-        GroupStatus log = seat.status().log();
+        GroupStatus log = membership.status().log();
         if (isFetching || log.leader() != null && log.voters().contains(cluster.self())) {
             return;
         }
         MetaEpoch epoch = identity.epoch();
-        cluster.roster().online().entrySet().stream()
+        cluster.livePeers().online().entrySet().stream()
                 .filter(other -> knowsLaterRescue(other.getValue(), epoch))
                 .findFirst()
                 .ifPresent(other -> fetch(other.getKey(), epoch));

@@ -30,7 +30,7 @@ public final class CatalogInfos {
         List<StreamAlternate> all = cluster.catalog().streamsOf(key.account()).stream()
                 .filter(stream -> isOrMirrors(stream.config(), key.name()))
                 .map(stream -> new StreamAlternate(
-                        stream.config().name(), domain, cluster.catalog().clusterOf(stream.site())))
+                        stream.config().name(), domain, cluster.catalog().clusterOf(stream.assignment())))
                 .sorted(Comparator.comparing(
                                 (StreamAlternate each) -> !each.cluster().equals(near))
                         .thenComparing(each -> !each.name().equals(key.name()))
@@ -48,15 +48,15 @@ public final class CatalogInfos {
 
     /** The info of a stream whose servers are all offline: nobody knows what it holds. */
     public StreamInfo ofOffline(StreamRecord stream) {
-        Assignment site = stream.site();
+        Assignment assignment = stream.assignment();
         ClusterInfo servers = new ClusterInfo(
-                cluster.catalog().clusterOf(site),
+                cluster.catalog().clusterOf(assignment),
                 "",
                 "",
                 null,
                 false,
                 "",
-                new ClusterInfos(cluster).replicas(site.servers(), "", GroupStatus.UNKNOWN),
+                new ClusterInfos(cluster).replicas(assignment.servers(), "", GroupStatus.UNKNOWN),
                 null);
         return new StreamInfo(
                 stream.config(),

@@ -82,7 +82,7 @@ final class ClusterAccountUsage {
     /** Gives each account what is left of its limits; called right after this server's count has entered the roster. */
     void share() {
         Map<String, List<Usage>> byAccount =
-                cluster.roster().usage().stream().collect(Collectors.groupingBy(Usage::account));
+                cluster.livePeers().usage().stream().collect(Collectors.groupingBy(Usage::account));
         for (JetStreamAccount account : cluster.engine().accounts()) {
             List<Usage> usage = byAccount.getOrDefault(account.name(), List.of());
             AccountResources resources = account.resources();
@@ -91,7 +91,7 @@ final class ClusterAccountUsage {
         }
         countFollowed();
         countReserved();
-        lookedUpAt.values().removeIf(at -> cluster.pace().hasPassed(LOOKUP_INTERVAL, at));
+        lookedUpAt.values().removeIf(at -> cluster.clusterClock().hasPassed(LOOKUP_INTERVAL, at));
         byAccount.keySet().forEach(this::lookUp);
         cluster.catalog().accounts().forEach(this::lookUp);
     }
@@ -109,7 +109,7 @@ final class ClusterAccountUsage {
     /** Some resolvers fetch an account when a client logs in, which may never happen on the server that leads its streams. */
     private void lookUp(String account) {
         if (cluster.engine().account(account) == null
-                && lookedUpAt.putIfAbsent(account, cluster.pace().nanoTime()) == null) {
+                && lookedUpAt.putIfAbsent(account, cluster.clusterClock().nanoTime()) == null) {
             cluster.parts().resolver().accept(account);
         }
     }
@@ -132,8 +132,8 @@ final class ClusterAccountUsage {
     private void countReserved() {
         Map<Boolean, Long> bytes = cluster.catalog().streams().stream()
                 .filter(stream -> stream.config().maxBytes() > 0
-                        && stream.sites().stream()
-                                .anyMatch(site -> site.servers().contains(cluster.self())))
+                        && stream.assignments().stream()
+                                .anyMatch(assignment -> assignment.servers().contains(cluster.self())))
                 .map(StreamRecord::config)
                 .collect(Collectors.partitioningBy(
                         config -> config.storage() == StorageType.MEMORY,
@@ -146,8 +146,8 @@ final class ClusterAccountUsage {
         StreamRecord stream = cluster.catalog().find(StreamOwner.keyOf(copy));
         long number = cluster.numberOf(copy);
         return stream == null
-                || number == stream.site().copy()
-                || number > stream.site().copy() && !stream.movesInPlace();
+                || number == stream.assignment().copy()
+                || number > stream.assignment().copy() && !stream.movesInPlace();
     }
 
     /** Streams that run count for the server by themselves. */

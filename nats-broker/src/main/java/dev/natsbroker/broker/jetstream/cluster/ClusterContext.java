@@ -31,19 +31,19 @@ import org.jspecify.annotations.Nullable;
  * @param engine the streams that this server leads
  * @param hosting lanes and stores
  * @param parts what the cluster stands on
- * @param charter the cluster
+ * @param bootstrapRecord the cluster
  * @param replicas what the replicas share
  * @param catalog what the cluster has
- * @param roster who is online
+ * @param livePeers who is online
  */
 record ClusterContext(
         JetStream engine,
         StreamHosting hosting,
         ClusterParts parts,
-        BootstrapRecord charter,
+        BootstrapRecord bootstrapRecord,
         ReplicaContext replicas,
         Catalog catalog,
-        LivePeers roster) {
+        LivePeers livePeers) {
 
     String self() {
         return replicas.self();
@@ -57,27 +57,27 @@ record ClusterContext(
         return replicas.log();
     }
 
-    ClusterClock pace() {
-        return parts.pace();
+    ClusterClock clusterClock() {
+        return parts.clusterClock();
     }
 
     Retries attempts() {
-        return new Retries(pace(), control());
+        return new Retries(clusterClock(), control());
     }
 
     /** Holds the folders of the groups. */
     Path directory() {
-        return hosting.directory().resolve(charter.id());
+        return hosting.directory().resolve(bootstrapRecord.id());
     }
 
     /** What a store notes as its {@link StreamDefinition#assignment}. */
-    String assignment(Assignment site) {
-        return charter.id() + '/' + site.copy();
+    String assignment(Assignment assignment) {
+        return bootstrapRecord.id() + '/' + assignment.copy();
     }
 
     /** What a store at a site is made with. */
-    StreamDefinition definitionOf(StreamRecord stream, Assignment site) {
-        return new StreamDefinition(stream.account(), stream.created(), stream.config(), assignment(site));
+    StreamDefinition definitionOf(StreamRecord stream, Assignment assignment) {
+        return new StreamDefinition(stream.account(), stream.created(), stream.config(), assignment(assignment));
     }
 
     /** The same by the number of the copy; fails with 10008 if the catalog is too old to tell. Any thread may ask. */
@@ -86,22 +86,23 @@ record ClusterContext(
             throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
         }
         for (StreamRecord stream : catalog.streams()) {
-            for (Assignment site : stream.sites()) {
-                if (site.copy() == copy) {
-                    return definitionOf(stream, site);
+            for (Assignment assignment : stream.assignments()) {
+                if (assignment.copy() == copy) {
+                    return definitionOf(stream, assignment);
                 }
             }
         }
         // The stream was deleted or has moved. Its store has to be there until the group's leader has logged that.
         StreamConfig config = StreamConfig.builder().name("deleted-" + copy).build();
-        return new StreamDefinition("", Instant.EPOCH, config, assignment(new Assignment(copy, Assignment.NO_GROUP, List.of())));
+        return new StreamDefinition(
+                "", Instant.EPOCH, config, assignment(new Assignment(copy, Assignment.NO_GROUP, List.of())));
     }
 
     /** The number under which this cluster knows a copy; 0 if it does not. */
     long numberOf(StreamReplica copy) {
         String assignment = copy.assignment();
-        return assignment.startsWith(charter.id() + '/')
-                ? Long.parseLong(assignment.substring(charter.id().length() + 1))
+        return assignment.startsWith(bootstrapRecord.id() + '/')
+                ? Long.parseLong(assignment.substring(bootstrapRecord.id().length() + 1))
                 : 0;
     }
 
@@ -114,7 +115,7 @@ record ClusterContext(
     }
 
     <Q, A> CompletableFuture<A> askMetaLeader(Call<Q, A> call, Q question) {
-        return ask(roster.leaderOf(MetaGroup.ID), call, question);
+        return ask(livePeers.leaderOf(MetaGroup.ID), call, question);
     }
 
     <T> CompletableFuture<T> onControl(CompletableFuture<T> work) {

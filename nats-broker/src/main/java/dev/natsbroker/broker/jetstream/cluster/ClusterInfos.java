@@ -29,10 +29,11 @@ record ClusterInfos(ClusterContext cluster) {
     }
 
     /** The name that clients see: in the form of nats-server's, and the same for all streams of the group. */
-    static String nameOf(GroupMembership seat) {
-        return seat.group().id() == MetaGroup.ID
+    static String nameOf(GroupMembership membership) {
+        return membership.group().id() == MetaGroup.ID
                 ? "_meta_"
-                : "S-R" + seat.group().servers().size() + "F-" + seat.status().group();
+                : "S-R" + membership.group().servers().size() + "F-"
+                        + membership.status().group();
     }
 
     ClusterInfo ofLocal(StreamKey key) {
@@ -40,26 +41,31 @@ record ClusterInfos(ClusterContext cluster) {
     }
 
     /** @param since when this server became the leader; null if it is none */
-    ClusterInfo ofGroup(StreamKey key, GroupMembership seat, @Nullable Instant since) {
+    ClusterInfo ofGroup(StreamKey key, GroupMembership membership, @Nullable Instant since) {
         String leader = since != null
                 ? cluster.self()
                 : Objects.requireNonNullElse(
-                        cluster.roster().leaderOf(seat.group().id()), "");
+                        cluster.livePeers().leaderOf(membership.group().id()), "");
         List<PeerInfo> replicas = replicas(
-                        seat.group().servers(), leader, seat.status().log())
+                        membership.group().servers(),
+                        leader,
+                        membership.status().log())
                 .stream()
-                .map(peer -> withMissing(peer, key, seat))
+                .map(peer -> withMissing(peer, key, membership))
                 .toList();
         return new ClusterInfo(
-                clusterName(), nameOf(seat), leader, since, true, trafficAccount(), replicas, desired(key));
+                clusterName(), nameOf(membership), leader, since, true, trafficAccount(), replicas, desired(key));
     }
 
     /** A replica that follows the log may still lack older messages of one stream. */
-    private PeerInfo withMissing(PeerInfo peer, StreamKey key, GroupMembership seat) {
+    private PeerInfo withMissing(PeerInfo peer, StreamKey key, GroupMembership membership) {
         StreamRecord stream = cluster.catalog().find(key);
         Long missing = stream == null
                 ? null
-                : seat.progressOn(peer.name()).incomplete().get(stream.site().copy());
+                : membership
+                        .progressOn(peer.name())
+                        .incomplete()
+                        .get(stream.assignment().copy());
         return missing == null
                 ? peer
                 : new PeerInfo(
@@ -98,7 +104,7 @@ record ClusterInfos(ClusterContext cluster) {
     }
 
     private PeerInfo peer(String server, String leader, GroupStatus status) {
-        boolean isOnline = cluster.roster().isOnline(server);
+        boolean isOnline = cluster.livePeers().isOnline(server);
         for (GroupStatus.Follower follower : status.followers()) {
             if (follower.server().equals(server)) {
                 return new PeerInfo(
@@ -112,7 +118,8 @@ record ClusterInfos(ClusterContext cluster) {
             }
         }
         // Only the leader knows how far the followers are.
-        long silentNanos = server.equals(cluster.self()) ? 0 : cluster.roster().silentNanos(server);
+        long silentNanos =
+                server.equals(cluster.self()) ? 0 : cluster.livePeers().silentNanos(server);
         return new PeerInfo(server, server.equals(leader), !isOnline, silentNanos, 0, ShortHash.of(server), false);
     }
 

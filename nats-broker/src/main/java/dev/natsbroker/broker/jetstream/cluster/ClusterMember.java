@@ -35,20 +35,20 @@ public final class ClusterMember implements MetaGroup.Listener {
     private final ClusterContext cluster;
     private final Runnable heartbeat;
     private final MetaContext meta;
-    private final GroupMembership metaSeat;
+    private final GroupMembership metaMembership;
     private final MetaRescue metaRescue;
     private final MetaLeaderWatch metaWatch;
     private final CatalogFetch catalogFetch;
     private final PairRecovery pairs;
     private final StreamRescue streamRescue;
     private final StoreIdentity identity;
-    private final MetaMaintenance upkeep;
-    private final StreamOwners homes;
+    private final MetaMaintenance maintenance;
+    private final StreamOwners streamOwners;
     private final Reconciler reconciler;
     private final Groups groups;
     private final LeadershipTransfer leadership;
     private final ClusterAccountUsage shares;
-    private final StreamQueries inquiries;
+    private final StreamQueries queries;
     private final StreamStepDowns stepDowns;
     private final RequestClients clients;
     private final ClusterMonitor survey;
@@ -59,65 +59,66 @@ public final class ClusterMember implements MetaGroup.Listener {
     ClusterMember(ClusterContext cluster, StoreIdentity identity, Runnable heartbeat) {
         this.cluster = cluster;
         this.heartbeat = heartbeat;
-        BootstrapRecord charter = cluster.charter();
+        BootstrapRecord bootstrapRecord = cluster.bootstrapRecord();
         MetaGroup group = new MetaGroup(cluster.catalog(), cluster.control(), this);
         this.identity = identity;
         this.meta = new MetaContext(
                 cluster.catalog(),
                 group,
-                cluster.roster(),
+                cluster.livePeers(),
                 cluster.hosting().setup().clock(),
                 cluster.engine().options().uniqueTag());
         this.metaRescue = new MetaRescue(cluster, identity, group, heartbeat);
-        this.metaSeat = metaRescue.seat();
-        this.metaWatch = new MetaLeaderWatch(cluster, metaSeat);
-        this.catalogFetch = new CatalogFetch(cluster, identity, group, metaSeat);
+        this.metaMembership = metaRescue.membership();
+        this.metaWatch = new MetaLeaderWatch(cluster, metaMembership);
+        this.catalogFetch = new CatalogFetch(cluster, identity, group, metaMembership);
         this.pairs = new PairRecovery(cluster, meta);
-        this.upkeep = new MetaMaintenance(meta, charter, cluster.pace());
-        this.homes = new StreamOwners(cluster);
-        this.reconciler = new Reconciler(cluster, homes, heartbeat);
-        this.groups = new Groups(cluster, identity, homes, this::reviewStreams, this::reviewStream);
-        this.leadership = new LeadershipTransfer(cluster, homes, group, metaSeat, this::reviewStreams);
+        this.maintenance = new MetaMaintenance(meta, bootstrapRecord, cluster.clusterClock());
+        this.streamOwners = new StreamOwners(cluster);
+        this.reconciler = new Reconciler(cluster, streamOwners, heartbeat);
+        this.groups = new Groups(cluster, identity, streamOwners, this::reviewStreams, this::reviewStream);
+        this.leadership = new LeadershipTransfer(cluster, streamOwners, group, metaMembership, this::reviewStreams);
         this.shares = new ClusterAccountUsage(cluster, groups);
-        this.inquiries = new StreamQueries(cluster, homes, reconciler, groups);
+        this.queries = new StreamQueries(cluster, streamOwners, reconciler, groups);
         this.streamRescue = new StreamRescue(cluster, meta, groups);
-        this.stepDowns = new StreamStepDowns(cluster, homes, leadership, inquiries, this::reviewStream);
+        this.stepDowns = new StreamStepDowns(cluster, streamOwners, leadership, queries, this::reviewStream);
         this.clients = new RequestClients(cluster);
-        this.survey = new ClusterMonitor(cluster, metaRescue, groups, homes, reconciler);
+        this.survey = new ClusterMonitor(cluster, metaRescue, groups, streamOwners, reconciler);
     }
 
     void start() {
         cluster.answer(STARTED, new MoveDecisions(meta)::serverStarted);
         cluster.answer(StreamAdoption.ADOPT, new StreamDecisions(meta)::adopt);
         cluster.answer(MoveTarget.ADVANCE, new MoveDecisions(meta)::advance);
-        new MoveSource(cluster, homes).start();
-        new InPlaceSource(cluster, homes, groups, this::reviewStream).start();
+        new MoveSource(cluster, streamOwners).start();
+        new InPlaceSource(cluster, streamOwners, groups, this::reviewStream).start();
         stepDowns.start(meta);
         new RequestDrain(cluster).start();
-        inquiries.start();
+        queries.start();
         clients.start();
         streamRescue.start();
         catalogFetch.start();
-        cluster.answer(ReplicaRank.CALL, this::standingIn);
-        metaSeat.open();
+        cluster.answer(ReplicaRank.CALL, this::rankIn);
+        metaMembership.open();
         fenceLocalStreams();
     }
 
-    private CompletableFuture<ReplicaRank> standingIn(long group) {
+    private CompletableFuture<ReplicaRank> rankIn(long group) {
         Groups.Joined joined = groups.joined().get(group);
-        GroupMembership seat = group == MetaGroup.ID ? metaSeat : joined == null ? null : joined.seat();
-        return seat == null || !seat.isOpen() || isClosed
+        GroupMembership membership =
+                group == MetaGroup.ID ? metaMembership : joined == null ? null : joined.membership();
+        return membership == null || !membership.isOpen() || isClosed
                 ? Retries.unavailable()
-                : CompletableFuture.completedFuture(ReplicaRank.of(cluster.self(), identity.store(), seat));
+                : CompletableFuture.completedFuture(ReplicaRank.of(cluster.self(), identity.store(), membership));
     }
 
     private void fenceLocalStreams() {
         cluster.askMetaLeader(STARTED, cluster.self()).whenComplete((revision, failure) -> {
             if (failure == null) {
-                homes.local().fence(revision);
+                streamOwners.local().fence(revision);
                 reviewStreams();
             } else if (!isClosed) {
-                cluster.pace().after(RETRY, cluster.control(), this::fenceLocalStreams);
+                cluster.clusterClock().after(RETRY, cluster.control(), this::fenceLocalStreams);
             }
         });
     }
@@ -128,8 +129,8 @@ public final class ClusterMember implements MetaGroup.Listener {
     }
 
     /** Enters and removes servers. */
-    public MetaMaintenance upkeep() {
-        return upkeep;
+    public MetaMaintenance maintenance() {
+        return maintenance;
     }
 
     /** Continues the meta group without a majority. */
@@ -145,7 +146,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     /** The servers of this cluster as far as this one knows. */
     Set<String> serverNames() {
         Set<String> known = cluster.catalog().serverNames(false);
-        return known.isEmpty() ? cluster.charter().founders().keySet() : known;
+        return known.isEmpty() ? cluster.bootstrapRecord().initialMembers().keySet() : known;
     }
 
     /** Hands over what this server leads. */
@@ -159,8 +160,8 @@ public final class ClusterMember implements MetaGroup.Listener {
     }
 
     /** Finds out about streams wherever they run. */
-    public StreamQueries inquiries() {
-        return inquiries;
+    public StreamQueries queries() {
+        return queries;
     }
 
     /** Finds out who has sent a request. */
@@ -176,7 +177,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     /** Leaves a stream that this server has restored to the cluster, which adopts it. */
     public CompletableFuture<Void> adopt(StreamEntry restored) {
         return cluster.onControl(cluster.hosting().takeOver(restored)).thenAccept(copy -> {
-            homes.local().add(copy);
+            streamOwners.local().add(copy);
             reconciler.review(List.of(StreamOwner.keyOf(copy)));
         });
     }
@@ -196,9 +197,9 @@ public final class ClusterMember implements MetaGroup.Listener {
     /** The groups whose streams this server serves, with their terms. */
     Map<Long, Long> leads() {
         Map<Long, Long> terms = new TreeMap<>();
-        homes.led().forEach((id, home) -> {
-            if (home.isServing() && !home.isResting()) {
-                terms.put(id, home.term());
+        streamOwners.led().forEach((id, streamOwner) -> {
+            if (streamOwner.isServing() && !streamOwner.isResting()) {
+                terms.put(id, streamOwner.term());
             }
         });
         LeaderTerm term = meta.group().term();
@@ -231,9 +232,9 @@ public final class ClusterMember implements MetaGroup.Listener {
 
     /** The heartbeat of another server has entered the roster. */
     void heard() {
-        upkeep.enterServers();
+        maintenance.enterServers();
         groups.noteLeaders();
-        if (homes.led().values().stream().anyMatch(ReplicatedStreamOwner::reviewHold)) {
+        if (streamOwners.led().values().stream().anyMatch(ReplicatedStreamOwner::reviewHold)) {
             reviewStreams();
         }
     }
@@ -241,7 +242,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     /** Called about once a second. */
     void review(boolean isLeaving) {
         updateVoters();
-        upkeep.review();
+        maintenance.review();
         pairs.review();
         metaRescue.review();
         metaWatch.review();
@@ -275,12 +276,12 @@ public final class ClusterMember implements MetaGroup.Listener {
         Set<String> leaving = new HashSet<>();
         for (ServerRecord server : cluster.catalog().servers().values()) {
             boolean stays = !server.removed()
-                    || cluster.roster().isOnline(server.name())
+                    || cluster.livePeers().isOnline(server.name())
                             && cluster.catalog().isUsed(server);
             (stays ? staying : leaving).add(server.name());
         }
         if (!staying.isEmpty()) {
-            metaSeat.members(staying, leaving);
+            metaMembership.members(staying, leaving);
         }
     }
 
@@ -308,9 +309,9 @@ public final class ClusterMember implements MetaGroup.Listener {
         if (meta.group().isLeader()) {
             cluster.log().info("Self is new JetStream cluster metadata leader");
             serversChanged();
-            upkeep.enterServers();
+            maintenance.enterServers();
             ClusterInfos infos = new ClusterInfos(cluster);
-            GroupStatus status = metaSeat.status().log();
+            GroupStatus status = metaMembership.status().log();
             List<PeerInfo> others = infos.replicas(status.voters(), cluster.self(), status);
             cluster.parts()
                     .advisories()
@@ -325,7 +326,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         reconciler.stop();
         metaRescue.close();
         return CompletableFuture.allOf(groups.stopReads(), leadership.resignAll())
-                .thenCompose(resigned -> CompletableFuture.allOf(groups.close(), metaSeat.close()))
+                .thenCompose(resigned -> CompletableFuture.allOf(groups.close(), metaMembership.close()))
                 .whenComplete((done, failure) -> cluster.replicas().calls().close());
     }
 }

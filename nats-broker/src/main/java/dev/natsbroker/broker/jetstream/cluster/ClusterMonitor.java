@@ -19,7 +19,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Gathers what monitoring shows of the cluster. Used on the control lane. */
-record ClusterMonitor(ClusterContext cluster, MetaRescue meta, Groups groups, StreamOwners homes, Reconciler reconciler) {
+record ClusterMonitor(
+        ClusterContext cluster, MetaRescue meta, Groups groups, StreamOwners streamOwners, Reconciler reconciler) {
 
     /** @param conflict see {@link ClusterNode#conflict} */
     ClusterFigures figures(@Nullable String conflict) {
@@ -28,10 +29,10 @@ record ClusterMonitor(ClusterContext cluster, MetaRescue meta, Groups groups, St
                 .forEach((id, group) -> shown.put(
                         id,
                         show(
-                                group.seat(),
-                                group.seat().group().servers(),
+                                group.membership(),
+                                group.membership().group().servers(),
                                 group.streams().copies().size())));
-        ClusterFigures.Group ofMeta = show(meta.seat(), cluster.catalog().serverNames(false), 0);
+        ClusterFigures.Group ofMeta = show(meta.membership(), cluster.catalog().serverNames(false), 0);
         Map<StreamKey, String> problems = streamProblems(shown);
         return new ClusterFigures(
                 new ClusterInfos(cluster).clusterName(),
@@ -46,16 +47,16 @@ record ClusterMonitor(ClusterContext cluster, MetaRescue meta, Groups groups, St
                 groups.times().totalNanos());
     }
 
-    private ClusterFigures.Group show(GroupMembership seat, Set<String> servers, int streams) {
-        ReplicaStatus status = seat.status();
+    private ClusterFigures.Group show(GroupMembership membership, Set<String> servers, int streams) {
+        ReplicaStatus status = membership.status();
         String leader = Objects.requireNonNullElse(
-                cluster.roster().leaderOf(seat.group().id()), "");
+                cluster.livePeers().leaderOf(membership.group().id()), "");
         List<PeerInfo> replicas = new ClusterInfos(cluster).replicas(servers, leader, status.log());
         return new ClusterFigures.Group(
-                ClusterInfos.nameOf(seat),
+                ClusterInfos.nameOf(membership),
                 leader,
                 leader.equals(cluster.self()),
-                seat.leaderSince(),
+                membership.leaderSince(),
                 status,
                 replicas,
                 streams);
@@ -66,7 +67,7 @@ record ClusterMonitor(ClusterContext cluster, MetaRescue meta, Groups groups, St
             return ClusterFigures.NO_META_LEADER;
         }
         boolean isCurrent = group.status().isCurrent(cluster.self())
-                && homes.local().isServing()
+                && streamOwners.local().isServing()
                 && cluster.catalog().serverNames(false).contains(cluster.self());
         return isCurrent ? null : "JetStream is not current with the meta leader";
     }
@@ -74,17 +75,17 @@ record ClusterMonitor(ClusterContext cluster, MetaRescue meta, Groups groups, St
     private Map<StreamKey, String> streamProblems(Map<Long, ClusterFigures.Group> shown) {
         Map<StreamKey, String> problems = new HashMap<>(reconciler.failures());
         for (StreamRecord stream : cluster.catalog().streams()) {
-            ClusterFigures.Group group = shown.get(stream.site().group());
-            Groups.Joined joined = groups.joined().get(stream.site().group());
+            ClusterFigures.Group group = shown.get(stream.assignment().group());
+            Groups.Joined joined = groups.joined().get(stream.assignment().group());
             String problem = joined == null
                     ? null
-                    : joined.streams().problemOf(stream.site().copy());
+                    : joined.streams().problemOf(stream.assignment().copy());
             if (problem == null && group != null) {
                 problem = problemOf(group);
             }
-            if (problem == null && joined != null && joined.seat().lacksMembers()) {
-                problem = "its group waits for a majority of " + stream.site().servers()
-                        + ": start them, or move or scale down the stream";
+            if (problem == null && joined != null && joined.membership().lacksMembers()) {
+                problem = "its group waits for a majority of "
+                        + stream.assignment().servers() + ": start them, or move or scale down the stream";
             }
             if (problem != null) {
                 problems.put(stream.key(), problem);
@@ -101,15 +102,15 @@ record ClusterMonitor(ClusterContext cluster, MetaRescue meta, Groups groups, St
         problems.forEach((key, problem) -> {
             StreamRecord stream = cluster.catalog().find(key);
             ClusterFigures.Group group =
-                    stream == null ? null : shown.get(stream.site().group());
+                    stream == null ? null : shown.get(stream.assignment().group());
             if (stream != null
                     && group != null
-                    && (missing.containsKey(stream.site().copy()) || isBehind(group))) {
+                    && (missing.containsKey(stream.assignment().copy()) || isBehind(group))) {
                 found.add(new ClusterFigures.CatchUp(
                         key.account(),
                         key.name(),
                         group.name(),
-                        missing.getOrDefault(stream.site().copy(), 0L),
+                        missing.getOrDefault(stream.assignment().copy(), 0L),
                         group.status().lag(),
                         problem));
             }
@@ -125,8 +126,8 @@ record ClusterMonitor(ClusterContext cluster, MetaRescue meta, Groups groups, St
     }
 
     private @Nullable String problemOf(ClusterFigures.Group group) {
-        if (group.status().trouble() != null) {
-            return "the replica " + group.status().trouble();
+        if (group.status().problem() != null) {
+            return "the replica " + group.status().problem();
         }
         if (group.leader().isEmpty()) {
             return "its group has no leader";

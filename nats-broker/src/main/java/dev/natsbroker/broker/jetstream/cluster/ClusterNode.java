@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterNode {
 
     private static final String TOPIC = "heartbeat";
-    private static final Duration FOUNDING_TICK = Duration.ofMillis(50);
+    private static final Duration BOOTSTRAP_TICK = Duration.ofMillis(50);
     private static final Duration TICK = Duration.ofMillis(500);
     private static final Duration WARNING_INTERVAL = Duration.ofSeconds(30);
     /** Usage that has not changed is repeated after so many ticks, for servers that have missed it. */
@@ -48,8 +48,8 @@ public final class ClusterNode {
     private final ClusterParts parts;
     private final StoreIdentity identity;
     private final String self;
-    private final LivePeers roster;
-    private final Bootstrap founding;
+    private final LivePeers livePeers;
+    private final Bootstrap bootstrap;
     private final PeerClocks clocks;
     private final OtherClusters others;
     private final Map<String, Long> warnedAt = new HashMap<>();
@@ -72,10 +72,10 @@ public final class ClusterNode {
         this.parts = parts;
         this.self = setup.server().name();
         this.identity = StoreIdentity.open(setup.disk(), hosting.directory(), self, setup.random());
-        this.roster = new LivePeers(parts.pace());
-        this.founding = new Bootstrap(self, parts.pace(), setup.random());
-        this.others = new OtherClusters(parts.pace());
-        this.clocks = new PeerClocks(setup.clock(), parts.pace(), setup.log());
+        this.livePeers = new LivePeers(parts.clusterClock());
+        this.bootstrap = new Bootstrap(self, parts.clusterClock(), setup.random());
+        this.others = new OtherClusters(parts.clusterClock());
+        this.clocks = new PeerClocks(setup.clock(), parts.clusterClock(), setup.log());
     }
 
     /** Begins to look for the others. */
@@ -83,11 +83,11 @@ public final class ClusterNode {
         setup.log().info("Starting JetStream cluster");
         listening =
                 parts.network().listen(TOPIC, (from, message) -> setup.control().execute(() -> hear(from, message)));
-        BootstrapRecord charter = identity.charter();
-        if (charter != null) {
-            become(charter);
+        BootstrapRecord bootstrapRecord = identity.bootstrapRecord();
+        if (bootstrapRecord != null) {
+            become(bootstrapRecord);
         }
-        warnedAt.put("", parts.pace().nanoTime());
+        warnedAt.put("", parts.clusterClock().nanoTime());
         tick();
     }
 
@@ -98,7 +98,7 @@ public final class ClusterNode {
 
     /** Whether the store belongs to a cluster. Thread-safe. */
     public boolean hasCluster() {
-        return identity.charter() != null;
+        return identity.bootstrapRecord() != null;
     }
 
     /** Whether that is the cluster of this server's hub. Thread-safe. */
@@ -108,7 +108,7 @@ public final class ClusterNode {
 
     /** Repeats and waits on the time between servers. */
     public Retries attempts() {
-        return new Retries(parts.pace(), setup.control());
+        return new Retries(parts.clusterClock(), setup.control());
     }
 
     /** What monitoring shows. Thread-safe. */
@@ -121,7 +121,7 @@ public final class ClusterNode {
 
     /** Why this server answers no requests, because another cluster gets them as well; null if there is none. */
     public @Nullable String conflict() {
-        return others.conflict(roster);
+        return others.conflict(livePeers);
     }
 
     /** Whether that other cluster answers them. */
@@ -151,7 +151,7 @@ public final class ClusterNode {
             return;
         }
         ClusterMember present = member;
-        parts.pace().after(present == null ? FOUNDING_TICK : TICK, setup.control(), this::tick);
+        parts.clusterClock().after(present == null ? BOOTSTRAP_TICK : TICK, setup.control(), this::tick);
         if (present == null) {
             beat(null);
             seek();
@@ -191,13 +191,13 @@ public final class ClusterNode {
     private void beat(@Nullable List<Usage> changedUsage) {
         isHeartbeatDue = false;
         StoreSizes sizes = engine.sizes();
-        Topology around = parts.surroundings().get();
+        Topology around = parts.topology().get();
         ServerProfile profile = new ServerProfile(
                 identity.store(), around.cluster(), parts.tags().get(), sizes.memoryBytes(), sizes.fileBytes());
         Heartbeat own = new Heartbeat(
                 profile,
-                identity.charter(),
-                founding.backs(),
+                identity.bootstrapRecord(),
+                bootstrap.backs(),
                 member == null ? Map.of() : member.leads(),
                 changedUsage,
                 shownPresence(),
@@ -205,12 +205,12 @@ public final class ClusterNode {
                 identity.isExtension(),
                 member == null ? Map.of() : member.progress(),
                 recoveryStatus());
-        roster.heard(self, own);
+        livePeers.heard(self, own);
         if (member != null) {
             member.noteLeaders();
         }
         // The servers of a hub found their cluster without those of its leaf nodes.
-        if (own.charter() != null || !around.awaitsHub()) {
+        if (own.bootstrapRecord() != null || !around.awaitsHub()) {
             parts.network().broadcast(TOPIC, Codec.encode(own));
         }
     }
@@ -247,8 +247,10 @@ public final class ClusterNode {
                     from,
                     "server '" + from + "' is ignored because it has the data of JetStream cluster "
                             + OtherClusters.nameOf(
-                                    heartbeat.charter(), heartbeat.recovery().epoch())
-                            + ", and this server that of " + OtherClusters.nameOf(identity.charter(), identity.epoch())
+                                    heartbeat.bootstrapRecord(),
+                                    heartbeat.recovery().epoch())
+                            + ", and this server that of "
+                            + OtherClusters.nameOf(identity.bootstrapRecord(), identity.epoch())
                             + ": start the one that does not belong here with an empty store_dir");
         } else if (OtherClusters.isLeftBehind(heartbeat, identity)) {
             others.heard(from, heartbeat);
@@ -262,8 +264,8 @@ public final class ClusterNode {
     }
 
     private void welcome(String from, Heartbeat heartbeat) {
-        boolean isNew = !roster.isOnline(from);
-        roster.heard(from, heartbeat);
+        boolean isNew = !livePeers.isOnline(from);
+        livePeers.heard(from, heartbeat);
         clocks.heard(from, heartbeat);
         if (isNew && heartbeat.presence() != Heartbeat.Presence.GONE) {
             beat(usage);
@@ -277,15 +279,15 @@ public final class ClusterNode {
     }
 
     private void seek() {
-        Topology around = parts.surroundings().get();
-        BootstrapRecord charter = founding.consider(roster.online(), around);
-        if (charter == null) {
+        Topology around = parts.topology().get();
+        BootstrapRecord bootstrapRecord = bootstrap.consider(livePeers.online(), around);
+        if (bootstrapRecord == null) {
             warn("", reasonToWait(around));
             return;
         }
         try {
-            identity.join(charter, around.awaitsHub() && isOfHub(charter, around), latestEpoch());
-            become(charter);
+            identity.join(bootstrapRecord, around.awaitsHub() && isOfHub(bootstrapRecord, around), latestEpoch());
+            become(bootstrapRecord);
             beat(null);
         } catch (IOException e) {
             warn(
@@ -296,15 +298,16 @@ public final class ClusterNode {
 
     /** A new server has no part in the earlier ones. */
     private MetaEpoch latestEpoch() {
-        return roster.online().values().stream()
+        return livePeers.online().values().stream()
                 .map(other -> other.recovery().epoch())
                 .reduce(MetaEpoch.FIRST, (latest, other) -> other.isAfter(latest) ? other : latest);
     }
 
     private String reasonToWait(Topology around) {
-        if (Bootstrap.chartersOf(roster.online()).size() > 1) {
+        if (Bootstrap.chartersOf(livePeers.online()).size() > 1) {
             return "does not know which cluster to join, because the servers "
-                    + roster.online().keySet() + " have the data of different ones: stop those that do not belong here";
+                    + livePeers.online().keySet()
+                    + " have the data of different ones: stop those that do not belong here";
         }
         if (around.awaitsHub()) {
             return "waits for the JetStream cluster of its hub: check the leaf node connection of the system account and that the domain is the same, or set"
@@ -315,36 +318,36 @@ public final class ClusterNode {
     }
 
     /** It is not if a server next to this one has it as its own. */
-    private boolean isOfHub(BootstrapRecord charter, Topology around) {
-        return roster.online().values().stream()
-                .noneMatch(other -> charter.equals(other.charter())
+    private boolean isOfHub(BootstrapRecord bootstrapRecord, Topology around) {
+        return livePeers.online().values().stream()
+                .noneMatch(other -> bootstrapRecord.equals(other.bootstrapRecord())
                         && !other.isExtension()
                         && other.profile().cluster().equals(around.cluster()));
     }
 
-    private void become(BootstrapRecord charter) {
+    private void become(BootstrapRecord bootstrapRecord) {
         setup.log()
-                .info("JetStream: this server belongs to cluster " + charter.id() + ", founded by "
-                        + new TreeSet<>(charter.founders().keySet()));
+                .info("JetStream: this server belongs to cluster " + bootstrapRecord.id() + ", founded by "
+                        + new TreeSet<>(bootstrapRecord.initialMembers().keySet()));
         Calls calls = new Calls(
                 self,
-                charter.id(),
+                bootstrapRecord.id(),
                 parts.network(),
-                parts.pace(),
+                parts.clusterClock(),
                 setup.random().nextLong());
         ReplicaContext replicas = new ReplicaContext(
                 self,
                 parts.consensus(),
                 calls,
-                roster,
-                parts.pace(),
+                livePeers,
+                parts.clusterClock(),
                 setup.clock(),
                 setup.disk(),
                 setup.storage().background(),
                 parts.checkpointBytes(),
                 setup.log());
         member = new ClusterMember(
-                new ClusterContext(engine, hosting, parts, charter, replicas, new Catalog(), roster),
+                new ClusterContext(engine, hosting, parts, bootstrapRecord, replicas, new Catalog(), livePeers),
                 identity,
                 this::beatSoon);
         member.start();
@@ -352,8 +355,8 @@ public final class ClusterNode {
 
     private void warn(String about, String problem) {
         Long last = warnedAt.get(about);
-        if (last == null || parts.pace().hasPassed(WARNING_INTERVAL, last)) {
-            warnedAt.put(about, parts.pace().nanoTime());
+        if (last == null || parts.clusterClock().hasPassed(WARNING_INTERVAL, last)) {
+            warnedAt.put(about, parts.clusterClock().nanoTime());
             setup.log().warn("JetStream: " + problem);
         }
     }

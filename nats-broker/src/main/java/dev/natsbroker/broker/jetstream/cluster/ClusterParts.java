@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param network reaches the other servers
  * @param consensus opens replicated logs
- * @param pace the time between servers
+ * @param clusterClock the time between servers
  * @param checkpointBytes after so much of a log its replica writes a checkpoint
- * @param surroundings what the routes and gateways tell now
+ * @param topology what the routes and gateways tell now
  * @param tags the server's tags now
  * @param resolver is asked for an account that the cluster uses and this server does not know
  * @param advisories publishes an advisory in an account, or in the system account for null; called on the control lane
@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 public record ClusterParts(
         PeerNetwork network,
         Consensus consensus,
-        ClusterClock pace,
+        ClusterClock clusterClock,
         long checkpointBytes,
-        Supplier<Topology> surroundings,
+        Supplier<Topology> topology,
         Supplier<List<String>> tags,
         Consumer<String> resolver,
         Advisories advisories) {

@@ -50,13 +50,13 @@ final class DirectGetPermits {
     }
 
     private @Nullable Offered wanted(StreamRecord stream) {
-        Groups.Joined group = groups.get(stream.site().group());
+        Groups.Joined group = groups.get(stream.assignment().group());
         JetStreamAccount account = cluster.engine().account(stream.account());
         if (group == null
                 || account == null
                 || !(stream.config().allowDirect() || stream.config().mirrorDirect())) {
             return null;
         }
-        return new Offered(group.streams().reads(), stream.site().copy(), account);
+        return new Offered(group.streams().reads(), stream.assignment().copy(), account);
     }
 }

@@ -95,7 +95,7 @@ final class GroupMembership {
                     .error("JetStream: cannot open this server's replica of group " + status().group()
                             + ", which is tried again; check the disk and its free space: "
                             + Retries.causeOf(failure));
-            cluster.pace().after(RETRY, cluster.control(), () -> {
+            cluster.clusterClock().after(RETRY, cluster.control(), () -> {
                 if (!isClosed) {
                     opening = opening.thenCompose(done -> tryToOpen());
                 }
@@ -107,7 +107,7 @@ final class GroupMembership {
     private void openFiles() throws IOException {
         if (!isOpen) {
             new PredecessorReplica(cluster, identity, group).takeOver();
-            replica.open(group.founders(), identity.isFounding(group), group.firstLeader());
+            replica.open(group.initialMembers(), identity.isBootstrapping(group), group.firstLeader());
             isOpen = true;
         }
         identity.tookPart(group);
@@ -122,7 +122,7 @@ final class GroupMembership {
 
     /** What a server has said last of its replica. Thread-safe. */
     ReplicaProgress progressOn(String server) {
-        return cluster.roster().progressOf(server, replica.group());
+        return cluster.livePeers().progressOf(server, replica.group());
     }
 
     /** Whether none of the streams lacks anything there. */
@@ -132,11 +132,11 @@ final class GroupMembership {
 
     /** The other members that can take over now, the best one first. */
     List<String> successors() {
-        Map<String, Heartbeat> online = cluster.roster().online();
+        Map<String, Heartbeat> online = cluster.livePeers().online();
         Set<String> members = cluster.catalog().serverNames(false);
         return status().log().followers().stream()
                 .filter(follower ->
-                        ClusterInfos.isCurrent(follower) && cluster.roster().isStaying(follower.server()))
+                        ClusterInfos.isCurrent(follower) && cluster.livePeers().isStaying(follower.server()))
                 .map(GroupStatus.Follower::server)
                 .filter(server -> members.contains(server) && online.containsKey(server) && isCompleteOn(server))
                 .sorted(Comparator.comparing((String server) -> Objects.requireNonNull(online.get(server))
@@ -153,8 +153,8 @@ final class GroupMembership {
                 .forEach(replica.log()::tellCommitted);
     }
 
-    CompletableFuture<Void> handOver(String server) {
-        return cluster.onControl(replica.log().handOver(server));
+    CompletableFuture<Void> transferLeadership(String server) {
+        return cluster.onControl(replica.log().transferLeadership(server));
     }
 
     CompletableFuture<Void> close() {

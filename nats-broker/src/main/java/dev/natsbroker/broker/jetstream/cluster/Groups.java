@@ -36,23 +36,23 @@ final class Groups {
     final class Joined implements GroupHost {
 
         private final StreamGroup streams;
-        private final GroupMembership seat;
+        private final GroupMembership membership;
         private final LeaderWatch watch;
 
         private Joined(GroupRecord group) {
-            String name = cluster.charter().id() + '-' + group.id();
+            String name = cluster.bootstrapRecord().id() + '-' + group.id();
             this.streams =
                     new StreamGroup(cluster.replicas(), cluster.hosting(), name, directoryOf(group.id()), times, this);
-            this.seat = new GroupMembership(cluster, identity, group, streams.replica());
-            this.watch = new LeaderWatch(cluster, seat, streams);
+            this.membership = new GroupMembership(cluster, identity, group, streams.replica());
+            this.watch = new LeaderWatch(cluster, membership, streams);
         }
 
         StreamGroup streams() {
             return streams;
         }
 
-        GroupMembership seat() {
-            return seat;
+        GroupMembership membership() {
+            return membership;
         }
 
         @Override
@@ -60,9 +60,9 @@ final class Groups {
             cluster.control().execute(() -> {
                 cluster.log()
                         .info("JetStream: this server leads group "
-                                + seat.status().group() + " in term " + lead.term());
+                                + membership.status().group() + " in term " + lead.term());
                 elections.increment();
-                homes.led().put(seat.group().id(), new ReplicatedStreamOwner(cluster, seat, lead));
+                streamOwners.led().put(membership.group().id(), new ReplicatedStreamOwner(cluster, membership, lead));
                 onRoleChange.run();
             });
         }
@@ -79,7 +79,7 @@ final class Groups {
 
         @Override
         public Set<String> servers() {
-            return seat.group().servers();
+            return membership.group().servers();
         }
 
         @Override
@@ -87,8 +87,8 @@ final class Groups {
             return number <= cluster.catalog().revision()
                     && !cluster.catalog().hasLost(number)
                     && cluster.catalog().streams().stream()
-                            .flatMap(stream -> stream.sites().stream())
-                            .noneMatch(site -> site.copy() == number);
+                            .flatMap(stream -> stream.assignments().stream())
+                            .noneMatch(assignment -> assignment.copy() == number);
         }
 
         @Override
@@ -104,7 +104,7 @@ final class Groups {
         @Override
         public void deposed() {
             cluster.control().execute(() -> {
-                homes.led().remove(seat.group().id());
+                streamOwners.led().remove(membership.group().id());
                 onRoleChange.run();
             });
         }
@@ -112,7 +112,7 @@ final class Groups {
 
     private final ClusterContext cluster;
     private final StoreIdentity identity;
-    private final StreamOwners homes;
+    private final StreamOwners streamOwners;
     private final Runnable onRoleChange;
     private final Consumer<StreamKey> onStreamChange;
     private final Map<Long, Joined> joined = new ConcurrentHashMap<>();
@@ -126,12 +126,12 @@ final class Groups {
     Groups(
             ClusterContext cluster,
             StoreIdentity identity,
-            StreamOwners homes,
+            StreamOwners streamOwners,
             Runnable onRoleChange,
             Consumer<StreamKey> onStreamChange) {
         this.cluster = cluster;
         this.identity = identity;
-        this.homes = homes;
+        this.streamOwners = streamOwners;
         this.onRoleChange = onRoleChange;
         this.onStreamChange = onStreamChange;
         this.offers = new DirectGetPermits(cluster, joined);
@@ -184,16 +184,16 @@ final class Groups {
     }
 
     private void open(Joined made) {
-        GroupRecord group = made.seat.group();
+        GroupRecord group = made.membership.group();
         Continuation how = group.continuation();
         Joined earlier = how != null && new PredecessorReplica(cluster, identity, group).isTakenOver()
                 ? joined.remove(how.earlier())
                 : null;
         if (earlier == null) {
-            made.seat.open();
+            made.membership.open();
         } else {
             earlier.watch.close();
-            made.seat.openAfter(earlier.seat.close());
+            made.membership.openAfter(earlier.membership.close());
         }
     }
 
@@ -201,10 +201,10 @@ final class Groups {
         Joined left = joined.remove(group);
         if (left != null) {
             left.watch.close();
-            CompletableFuture<Void> removed = left.seat
+            CompletableFuture<Void> removed = left.membership
                     .close()
-                    .thenCompose(
-                            closed -> cluster.replicas().write(cluster.control(), () -> clearAway(group, left.seat)))
+                    .thenCompose(closed ->
+                            cluster.replicas().write(cluster.control(), () -> clearAway(group, left.membership)))
                     .exceptionally(failure -> {
                         cluster.log()
                                 .warn("JetStream: cannot remove " + directoryOf(group)
@@ -216,10 +216,10 @@ final class Groups {
     }
 
     /** Called in the background, when the replica is closed. */
-    private void clearAway(long group, GroupMembership seat) throws IOException {
+    private void clearAway(long group, GroupMembership membership) throws IOException {
         EndedReplica ended = new EndedReplica(cluster.replicas(), directoryOf(group));
         List<Long> stores = ended.stores();
-        boolean isEmpty = stores.isEmpty() && seat.hadEmptyLog();
+        boolean isEmpty = stores.isEmpty() && membership.hadEmptyLog();
         if (cluster.catalog().hasGivenUp(group) && !isEmpty || stores.stream().anyMatch(cluster.catalog()::hasLost)) {
             ended.setAside();
         } else {
@@ -265,7 +265,7 @@ final class Groups {
 
     CompletableFuture<?> close() {
         isClosed = true;
-        joined.values().forEach(group -> leaving = CompletableFuture.allOf(leaving, group.seat.close()));
+        joined.values().forEach(group -> leaving = CompletableFuture.allOf(leaving, group.membership.close()));
         return leaving;
     }
 }

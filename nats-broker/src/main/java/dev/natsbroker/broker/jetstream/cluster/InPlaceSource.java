@@ -23,14 +23,14 @@ final class InPlaceSource {
     static final Call<ExportRequest, Boolean> EXPORT = new Call<>("move-export", ExportRequest.class, Boolean.class);
 
     private final ClusterContext cluster;
-    private final StreamOwners homes;
+    private final StreamOwners streamOwners;
     private final Groups groups;
     private final Consumer<StreamKey> review;
 
     /** @param review starts a stream again if it may run */
-    InPlaceSource(ClusterContext cluster, StreamOwners homes, Groups groups, Consumer<StreamKey> review) {
+    InPlaceSource(ClusterContext cluster, StreamOwners streamOwners, Groups groups, Consumer<StreamKey> review) {
         this.cluster = cluster;
-        this.homes = homes;
+        this.streamOwners = streamOwners;
         this.groups = groups;
         this.review = review;
     }
@@ -43,8 +43,11 @@ final class InPlaceSource {
     /** The move may be cancelled before the stream has stopped. */
     private CompletableFuture<Long> freeze(MoveDecisions.Stage stage) {
         StreamRecord stream = requireAt(stage);
-        return homes.of(stream.site()) instanceof ReplicatedStreamOwner home
-                ? home.freeze(cluster.catalog().revision(), stream.site().copy())
+        return streamOwners.of(stream.assignment()) instanceof ReplicatedStreamOwner streamOwner
+                ? streamOwner
+                        .freeze(
+                                cluster.catalog().revision(),
+                                stream.assignment().copy())
                         .whenComplete((position, failure) -> review.accept(stage.key()))
                 : Retries.unavailable();
     }
@@ -53,14 +56,14 @@ final class InPlaceSource {
     private CompletableFuture<Boolean> export(ExportRequest request) {
         StreamRecord stream = requireAt(request.stage);
         Assignment target = Objects.requireNonNull(stream.move()).target();
-        Groups.Joined from = groups.joined().get(stream.site().group());
+        Groups.Joined from = groups.joined().get(stream.assignment().group());
         Groups.Joined to = groups.joined().get(target.group());
         // A replica that is not open may be about to get the folder of the one that it continues.
-        if (from == null || to == null || !to.seat().isOpen()) {
+        if (from == null || to == null || !to.membership().isOpen()) {
             return Retries.unavailable();
         }
         StoreExports.Order order = new StoreExports.Order(
-                stream.site().copy(), request.position, target.copy(), cluster.assignment(target));
+                stream.assignment().copy(), request.position, target.copy(), cluster.assignment(target));
         return from.streams().exports().export(order, to.streams()).thenApply(done -> true);
     }
 

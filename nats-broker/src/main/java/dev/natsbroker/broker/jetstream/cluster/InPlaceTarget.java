@@ -22,36 +22,41 @@ import org.jspecify.annotations.Nullable;
  * What the leader of the new group does in a {@linkplain Move#inPlace move in place}. It logs the import only when a majority has exported, so
  * that any leader which finds the store may end the move. Used on the control lane.
  */
-record InPlaceTarget(ClusterContext cluster, StreamOwners homes) {
-    static final Call<MoveDecisions.Stage, Long> THAW = new Call<>("move-thaw", MoveDecisions.Stage.class, Long.class);
+record InPlaceTarget(ClusterContext cluster, StreamOwners streamOwners) {
+    static final Call<MoveDecisions.Stage, Long> UNFREEZE =
+            new Call<>("move-thaw", MoveDecisions.Stage.class, Long.class);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(4);
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     /** How long the majority waits for the others. One that comes later has to fetch the whole stream. */
-    private static final Duration STRAGGLER_PATIENCE = Duration.ofSeconds(1);
+    private static final Duration STRAGGLER_TIMEOUT = Duration.ofSeconds(1);
 
-    private static final Duration CATALOG_PATIENCE = Duration.ofMillis(500);
+    private static final Duration CATALOG_TIMEOUT = Duration.ofMillis(500);
 
     /** Begins the next step of a stream's move; null if this server has nothing to do for it. */
     @Nullable
     CompletableFuture<?> next(StreamRecord stream) {
         Assignment target = Objects.requireNonNull(stream.move()).target();
         MoveDecisions.Stage stage = Objects.requireNonNull(MoveDecisions.Stage.of(stream));
-        if (!(homes.of(target) instanceof ReplicatedStreamOwner home)) {
+        if (!(streamOwners.of(target) instanceof ReplicatedStreamOwner streamOwner)) {
             return null;
         }
-        StreamOwners.Held held = homes.find(stream.key(), target);
-        return held == null ? bringOver(stream, stage, home) : arrive(stage, held);
+        StreamOwners.Held held = streamOwners.find(stream.key(), target);
+        return held == null ? bringOver(stream, stage, streamOwner) : arrive(stage, held);
     }
 
-    private CompletableFuture<?> bringOver(StreamRecord stream, MoveDecisions.Stage stage, ReplicatedStreamOwner home) {
-        return repeat(stage, () -> cluster.ask(stream.site().leaderIn(cluster.roster()), InPlaceSource.FREEZE, stage))
-                .thenCompose(
-                        position -> export(stream.site().servers(), new InPlaceSource.ExportRequest(stage, position)))
+    private CompletableFuture<?> bringOver(
+            StreamRecord stream, MoveDecisions.Stage stage, ReplicatedStreamOwner streamOwner) {
+        return repeat(
+                        stage,
+                        () -> cluster.ask(
+                                stream.assignment().leaderIn(cluster.livePeers()), InPlaceSource.FREEZE, stage))
+                .thenCompose(position ->
+                        export(stream.assignment().servers(), new InPlaceSource.ExportRequest(stage, position)))
                 .thenCompose(exported -> isAt(stage)
-                        ? home.importStore(cluster.catalog().revision(), stage.copy())
+                        ? streamOwner.importStore(cluster.catalog().revision(), stage.copy())
                         : Retries.unavailable())
-                .thenAccept(home::add)
+                .thenAccept(streamOwner::add)
                 .exceptionallyCompose(failure -> giveUp(stage, Retries.causeOf(failure)));
     }
 
@@ -59,7 +64,7 @@ record InPlaceTarget(ClusterContext cluster, StreamOwners homes) {
     private CompletableFuture<?> export(List<String> servers, InPlaceSource.ExportRequest request) {
         Map<String, CompletableFuture<Boolean>> exports = new LinkedHashMap<>();
         for (String server : servers) {
-            if (server.equals(cluster.self()) || cluster.roster().isOnline(server)) {
+            if (server.equals(cluster.self()) || cluster.livePeers().isOnline(server)) {
                 exports.put(server, repeat(request.stage(), () -> cluster.ask(server, InPlaceSource.EXPORT, request)));
             }
         }
@@ -67,8 +72,8 @@ record InPlaceTarget(ClusterContext cluster, StreamOwners homes) {
                 .exceptionally(failure -> null);
         return Objects.requireNonNull(exports.get(cluster.self()))
                 .thenCompose(own -> enough(exports.values(), servers.size() / 2 + 1, all))
-                .thenCompose(majority ->
-                        CompletableFuture.anyOf(all, cluster.pace().pause(STRAGGLER_PATIENCE, cluster.control())));
+                .thenCompose(majority -> CompletableFuture.anyOf(
+                        all, cluster.clusterClock().pause(STRAGGLER_TIMEOUT, cluster.control())));
     }
 
     private CompletableFuture<Void> enough(
@@ -94,7 +99,7 @@ record InPlaceTarget(ClusterContext cluster, StreamOwners homes) {
     private <T> CompletableFuture<T> repeat(MoveDecisions.Stage stage, Supplier<CompletableFuture<T>> request) {
         return cluster.attempts()
                 .repeat(
-                        PATIENCE,
+                        TIMEOUT,
                         () -> isAt(stage)
                                 ? request.get().thenApply(Optional::of)
                                 : CompletableFuture.completedFuture(Optional.<T>empty()))
@@ -109,7 +114,7 @@ record InPlaceTarget(ClusterContext cluster, StreamOwners homes) {
         cluster.log()
                 .warn("JetStream: this server cannot take over stream " + stage.key() + ", which keeps its leader;"
                         + " check that its servers are healthy and have free space: " + cause.getMessage());
-        return decide(THAW, stage);
+        return decide(UNFREEZE, stage);
     }
 
     /** Once the import is committed. */
@@ -121,7 +126,7 @@ record InPlaceTarget(ClusterContext cluster, StreamOwners homes) {
     /** A refusal says that the move has ended in another way, which the catalog is about to show. */
     private CompletableFuture<Void> decide(Call<MoveDecisions.Stage, Long> decision, MoveDecisions.Stage stage) {
         return cluster.askMetaLeader(decision, stage)
-                .handle((revision, failure) -> cluster.attempts().await(CATALOG_PATIENCE, () -> !isAt(stage)))
+                .handle((revision, failure) -> cluster.attempts().await(CATALOG_TIMEOUT, () -> !isAt(stage)))
                 .thenCompose(ended -> ended)
                 .thenCompose(hasEnded -> hasEnded ? CompletableFuture.completedFuture(null) : Retries.unavailable());
     }

@@ -25,7 +25,7 @@ final class LeaderWatch {
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
     private final ClusterContext cluster;
-    private final GroupMembership seat;
+    private final GroupMembership membership;
     private final StreamGroup streams;
     private FollowerReads.Mode mode = FollowerReads.Mode.OFF;
     private int reviewsWithoutLeader;
@@ -34,20 +34,20 @@ final class LeaderWatch {
     private long ledAt;
     private long reportedAt;
 
-    LeaderWatch(ClusterContext cluster, GroupMembership seat, StreamGroup streams) {
+    LeaderWatch(ClusterContext cluster, GroupMembership membership, StreamGroup streams) {
         this.cluster = cluster;
-        this.seat = seat;
+        this.membership = membership;
         this.streams = streams;
-        this.ledAt = cluster.pace().nanoTime();
+        this.ledAt = cluster.clusterClock().nanoTime();
         this.reportedAt = ledAt;
     }
 
     /** Called after each heartbeat of any server. */
     void noteLeader() {
-        if (cluster.roster().leaderOf(seat.group().id()) != null) {
-            ledAt = cluster.pace().nanoTime();
+        if (cluster.livePeers().leaderOf(membership.group().id()) != null) {
+            ledAt = cluster.clusterClock().nanoTime();
             reportedAt = ledAt;
-            ReplicaStatus status = seat.status();
+            ReplicaStatus status = membership.status();
             wasCurrent = status.log().leader() == null ? wasCurrent : status.isCurrent(cluster.self());
             reviewsWithoutLeader = 0;
             if (mode == FollowerReads.Mode.ALONE) {
@@ -62,30 +62,31 @@ final class LeaderWatch {
         noteLeader();
         read(wantedMode());
         if (isStarting()) {
-            reportedAt = cluster.pace().nanoTime();
-        } else if (cluster.pace().hasPassed(REPORT_INTERVAL, reportedAt)
-                && cluster.catalog().isUsed(seat.group())) {
-            reportedAt = cluster.pace().nanoTime();
+            reportedAt = cluster.clusterClock().nanoTime();
+        } else if (cluster.clusterClock().hasPassed(REPORT_INTERVAL, reportedAt)
+                && cluster.catalog().isUsed(membership.group())) {
+            reportedAt = cluster.clusterClock().nanoTime();
             cluster.log()
-                    .warn("JetStream: group " + seat.status().group()
+                    .warn("JetStream: group " + membership.status().group()
                             + " has no leader, its streams wait: a majority of "
-                            + new TreeSet<>(seat.group().servers()) + " has to run and be connected");
+                            + new TreeSet<>(membership.group().servers()) + " has to run and be connected");
             streams.copies().forEach(this::tellQuorumLost);
         }
     }
 
     /** No quorum is lost while this server loads its streams, or while a leader that was elected starts them. */
     private boolean isStarting() {
-        ReplicaStatus status = seat.status();
-        return status.isLoaded() ? status.log().leader() != null : status.trouble() == null;
+        ReplicaStatus status = membership.status();
+        return status.isLoaded() ? status.log().leader() != null : status.problem() == null;
     }
 
     private FollowerReads.Mode wantedMode() {
-        ReplicaStatus status = seat.status();
-        if (isClosed || !wasCurrent || !status.isLoaded() || status.trouble() != null) {
+        ReplicaStatus status = membership.status();
+        if (isClosed || !wasCurrent || !status.isLoaded() || status.problem() != null) {
             return FollowerReads.Mode.OFF;
         }
-        if (reviewsWithoutLeader >= READS_AFTER_REVIEWS && cluster.pace().hasPassed(READS_AFTER, ledAt)) {
+        if (reviewsWithoutLeader >= READS_AFTER_REVIEWS
+                && cluster.clusterClock().hasPassed(READS_AFTER, ledAt)) {
             return status.lag() == 0 ? FollowerReads.Mode.ALONE : FollowerReads.Mode.OFF;
         }
         return FollowerReads.Mode.CONFIRMED;
@@ -104,7 +105,7 @@ final class LeaderWatch {
 
     private void tellQuorumLost(StreamReplica copy) {
         StreamKey key = StreamOwner.keyOf(copy);
-        ClusterInfo servers = new ClusterInfos(cluster).ofGroup(key, seat, null);
+        ClusterInfo servers = new ClusterInfos(cluster).ofGroup(key, membership, null);
         ClusterParts.Advisories advisories = cluster.parts().advisories();
         advisories.publishWithSystem(key.account(), ClusterAdvisory.quorumLost(key.name(), null, servers));
         cluster.onControl(copy.ask(copy::consumers))

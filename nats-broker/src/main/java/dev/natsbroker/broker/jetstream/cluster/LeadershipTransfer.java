@@ -20,48 +20,58 @@ import org.jspecify.annotations.Nullable;
 /** Hands what this server leads to others. Owned by the control lane. */
 public final class LeadershipTransfer {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final ClusterContext cluster;
-    private final StreamOwners homes;
+    private final StreamOwners streamOwners;
     private final MetaGroup meta;
-    private final GroupMembership metaSeat;
+    private final GroupMembership metaMembership;
     private final Runnable onChange;
     private Set<ReplicatedStreamOwner> incomplete = Set.of();
     private CompletableFuture<?> resigning = CompletableFuture.completedFuture(null);
 
     /** @param onChange is notified when a group has stopped serving its streams, or has to serve them again */
-    LeadershipTransfer(ClusterContext cluster, StreamOwners homes, MetaGroup meta, GroupMembership metaSeat, Runnable onChange) {
+    LeadershipTransfer(
+            ClusterContext cluster,
+            StreamOwners streamOwners,
+            MetaGroup meta,
+            GroupMembership metaMembership,
+            Runnable onChange) {
         this.cluster = cluster;
-        this.homes = homes;
+        this.streamOwners = streamOwners;
         this.meta = meta;
-        this.metaSeat = metaSeat;
+        this.metaMembership = metaMembership;
         this.onChange = onChange;
     }
 
     /** Has another server lead a group with all its streams. Completes when that server serves them. */
-    CompletableFuture<Boolean> stepDown(ReplicatedStreamOwner home, String server) {
-        return handOver(home, server).thenCompose(done -> awaitSuccessor(home.seat()));
+    CompletableFuture<Boolean> stepDown(ReplicatedStreamOwner streamOwner, String server) {
+        return transferLeadership(streamOwner, server).thenCompose(done -> awaitSuccessor(streamOwner.membership()));
     }
 
     /** The same for the meta group. */
     public CompletableFuture<Boolean> stepDownMeta(@Nullable Placement wanted) {
-        return refused(metaSeat.handOver(successors(metaSeat, wanted).get(0)))
-                .thenCompose(done -> awaitSuccessor(metaSeat));
+        return refused(metaMembership.transferLeadership(
+                        successors(metaMembership, wanted).get(0)))
+                .thenCompose(done -> awaitSuccessor(metaMembership));
     }
 
     /** Hands over everything for which there is a successor. Never fails. */
     CompletableFuture<?> resignAll() {
         if (resigning.isDone()) {
             List<CompletableFuture<Void>> all = new ArrayList<>();
-            for (ReplicatedStreamOwner home : List.copyOf(homes.led().values())) {
-                List<String> successors = home.seat().successors();
+            for (ReplicatedStreamOwner streamOwner :
+                    List.copyOf(streamOwners.led().values())) {
+                List<String> successors = streamOwner.membership().successors();
                 if (!successors.isEmpty()) {
-                    all.add(handOver(home, successors.get(all.size() % successors.size())));
+                    all.add(transferLeadership(streamOwner, successors.get(all.size() % successors.size())));
                 }
             }
             if (meta.isLeader()) {
-                metaSuccessors().stream().findFirst().map(metaSeat::handOver).ifPresent(all::add);
+                metaSuccessors().stream()
+                        .findFirst()
+                        .map(metaMembership::transferLeadership)
+                        .ifPresent(all::add);
             }
             resigning = CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
                     .exceptionally(failure -> null);
@@ -74,80 +84,83 @@ public final class LeadershipTransfer {
         if (meta.isLeader() && resigning.isDone() && isExtension(cluster.self())) {
             metaSuccessors().stream()
                     .findFirst()
-                    .ifPresent(server -> resigning = metaSeat.handOver(server).exceptionally(failure -> null));
+                    .ifPresent(server -> resigning =
+                            metaMembership.transferLeadership(server).exceptionally(failure -> null));
         }
     }
 
     /** Streams wait while their leader repairs them. That usually takes a moment; if it has taken from one review to the next, a complete replica leads. */
     void leaveToCompleteReplicas() {
         Set<ReplicatedStreamOwner> before = incomplete;
-        incomplete = homes.led().values().stream()
-                .filter(home -> !home.seat().isCompleteOn(cluster.self()))
+        incomplete = streamOwners.led().values().stream()
+                .filter(streamOwner -> !streamOwner.membership().isCompleteOn(cluster.self()))
                 .collect(Collectors.toCollection(LinkedHashSet::new));
-        for (ReplicatedStreamOwner home : incomplete) {
-            if (before.contains(home)) {
-                home.seat().successors().stream().findFirst().ifPresent(server -> handOver(home, server));
+        for (ReplicatedStreamOwner streamOwner : incomplete) {
+            if (before.contains(streamOwner)) {
+                streamOwner.membership().successors().stream()
+                        .findFirst()
+                        .ifPresent(server -> transferLeadership(streamOwner, server));
             }
         }
     }
 
     private List<String> metaSuccessors() {
-        return metaSeat.successors().stream()
+        return metaMembership.successors().stream()
                 .filter(server -> !isExtension(server))
                 .toList();
     }
 
     private boolean isExtension(String server) {
-        Heartbeat heard = cluster.roster().online().get(server);
+        Heartbeat heard = cluster.livePeers().online().get(server);
         return heard != null && heard.isExtension();
     }
 
-    private CompletableFuture<Void> handOver(ReplicatedStreamOwner home, String server) {
-        CompletableFuture<Void> handOver = home.handOver(server, onChange);
-        homes.noteHandOver(home.seat().group().id(), handOver);
-        return refused(handOver);
+    private CompletableFuture<Void> transferLeadership(ReplicatedStreamOwner streamOwner, String server) {
+        CompletableFuture<Void> transfer = streamOwner.transferLeadership(server, onChange);
+        streamOwners.trackTransfer(streamOwner.membership().group().id(), transfer);
+        return refused(transfer);
     }
 
-    private static CompletableFuture<Void> refused(CompletableFuture<Void> handOver) {
-        return handOver.exceptionally(failure -> {
+    private static CompletableFuture<Void> refused(CompletableFuture<Void> transfer) {
+        return transfer.exceptionally(failure -> {
             throw JetStreamError.RAFT_GENERAL.toException("the other server did not take over: "
                     + Retries.causeOf(failure).getMessage());
         });
     }
 
-    private CompletableFuture<Boolean> awaitSuccessor(GroupMembership seat) {
-        return cluster.attempts().await(PATIENCE, () -> {
-            String leader = cluster.roster().leaderOf(seat.group().id());
+    private CompletableFuture<Boolean> awaitSuccessor(GroupMembership membership) {
+        return cluster.attempts().await(TIMEOUT, () -> {
+            String leader = cluster.livePeers().leaderOf(membership.group().id());
             return leader != null && !leader.equals(cluster.self());
         });
     }
 
     /** The servers that can take over a group and are as {@code wanted}, the best one first; fails if there is none. */
-    List<String> successors(GroupMembership seat, @Nullable Placement wanted) {
-        return choose(seat, seat == metaSeat ? metaSuccessors() : seat.successors(), wanted);
+    List<String> successors(GroupMembership membership, @Nullable Placement wanted) {
+        return choose(membership, membership == metaMembership ? metaSuccessors() : membership.successors(), wanted);
     }
 
     /** The same for the stream with one store, in no order: what its neighbours lack there does not matter. */
-    List<String> successorsOfStream(GroupMembership seat, long store, @Nullable Placement wanted) {
+    List<String> successorsOfStream(GroupMembership membership, long store, @Nullable Placement wanted) {
         Set<String> members = cluster.catalog().serverNames(false);
-        List<String> able = seat.status().log().followers().stream()
+        List<String> able = membership.status().log().followers().stream()
                 .filter(ClusterInfos::isCurrent)
                 .map(GroupStatus.Follower::server)
                 .filter(server -> members.contains(server)
-                        && cluster.roster().isOnline(server)
-                        && cluster.roster().isStaying(server))
-                .filter(server -> !seat.progressOn(server).incomplete().containsKey(store))
+                        && cluster.livePeers().isOnline(server)
+                        && cluster.livePeers().isStaying(server))
+                .filter(server -> !membership.progressOn(server).incomplete().containsKey(store))
                 .toList();
-        return choose(seat, able, wanted);
+        return choose(membership, able, wanted);
     }
 
-    private List<String> choose(GroupMembership seat, List<String> able, @Nullable Placement wanted) {
+    private List<String> choose(GroupMembership membership, List<String> able, @Nullable Placement wanted) {
         String preferred = wanted == null ? "" : wanted.preferred();
         if (preferred.equals(cluster.self())) {
             throw JetStreamError.CLUSTER_NO_PEERS.toException(
                     "preferred server \"" + preferred + "\" is already leader");
         }
-        if (!preferred.isEmpty() && !seat.status().log().voters().contains(preferred)) {
+        if (!preferred.isEmpty() && !membership.status().log().voters().contains(preferred)) {
             throw JetStreamError.CLUSTER_NO_PEERS.toException("preferred server \"" + preferred + "\" not known");
         }
         List<String> successors = able.stream()

@@ -25,8 +25,8 @@ final class LocalStreamOwner extends StreamOwner {
     }
 
     @Override
-    boolean holds(Assignment site) {
-        return !site.isReplicated() && site.servers().contains(cluster.self());
+    boolean holds(Assignment assignment) {
+        return !assignment.isReplicated() && assignment.servers().contains(cluster.self());
     }
 
     @Override

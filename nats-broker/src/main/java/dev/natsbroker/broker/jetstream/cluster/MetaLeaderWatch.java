@@ -12,31 +12,31 @@ final class MetaLeaderWatch {
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(30);
 
     private final ClusterContext cluster;
-    private final GroupMembership seat;
+    private final GroupMembership membership;
     private Duration pause = REPORT_AFTER;
     private long since;
 
-    MetaLeaderWatch(ClusterContext cluster, GroupMembership seat) {
+    MetaLeaderWatch(ClusterContext cluster, GroupMembership membership) {
         this.cluster = cluster;
-        this.seat = seat;
-        this.since = cluster.pace().nanoTime();
+        this.membership = membership;
+        this.since = cluster.clusterClock().nanoTime();
     }
 
     /** Called about once a second. */
     void review() {
-        GroupStatus log = seat.status().log();
-        if (log.leader() != null || cluster.roster().leaderOf(MetaGroup.ID) != null) {
+        GroupStatus log = membership.status().log();
+        if (log.leader() != null || cluster.livePeers().leaderOf(MetaGroup.ID) != null) {
             pause = REPORT_AFTER;
-            since = cluster.pace().nanoTime();
-        } else if (cluster.pace().hasPassed(pause, since)) {
+            since = cluster.clusterClock().nanoTime();
+        } else if (cluster.clusterClock().hasPassed(pause, since)) {
             pause = REPORT_INTERVAL;
-            since = cluster.pace().nanoTime();
+            since = cluster.clusterClock().nanoTime();
             String voters =
                     log.voters().contains(cluster.self()) ? new TreeSet<>(log.voters()).toString() : "its servers";
             cluster.log()
                     .warn("JetStream: the meta group has no leader: a majority of " + voters
                             + " has to run with its data and be connected, and "
-                            + cluster.roster().online().keySet()
+                            + cluster.livePeers().online().keySet()
                             + " are online. If that majority is gone for good, send META.RESCUE");
         }
     }

@@ -27,7 +27,7 @@ public final class MetaRescue {
     private final ClusterContext cluster;
     private final StoreIdentity identity;
     private final MetaGroup state;
-    private final GroupMembership seat;
+    private final GroupMembership membership;
     private final Runnable heartbeat;
     /** 0 while it is not lowered. */
     private int loweredQuorum;
@@ -42,12 +42,13 @@ public final class MetaRescue {
         this.identity = identity;
         this.state = state;
         this.heartbeat = heartbeat;
-        this.seat = new GroupMembership(cluster, identity, groupOf(identity.epoch()), replicaOf(identity.epoch()));
+        this.membership =
+                new GroupMembership(cluster, identity, groupOf(identity.epoch()), replicaOf(identity.epoch()));
     }
 
     /** This server's membership in the meta group of the present epoch. */
-    GroupMembership seat() {
-        return seat;
+    GroupMembership membership() {
+        return membership;
     }
 
     private GroupRecord groupOf(MetaEpoch epoch) {
@@ -55,8 +56,8 @@ public final class MetaRescue {
         return how == null
                 ? new GroupRecord(
                         MetaGroup.ID,
-                        cluster.charter().founders(),
-                        cluster.charter().firstLeader())
+                        cluster.bootstrapRecord().initialMembers(),
+                        cluster.bootstrapRecord().firstLeader())
                 : new GroupRecord(
                         MetaGroup.ID, Continuation.withoutStores(Set.of(how.survivor())), how.survivor(), how);
     }
@@ -67,7 +68,7 @@ public final class MetaRescue {
         return new Replica(
                 cluster.replicas(),
                 cluster.control(),
-                cluster.charter().id() + '-' + name,
+                cluster.bootstrapRecord().id() + '-' + name,
                 cluster.directory().resolve(name),
                 state);
     }
@@ -79,19 +80,19 @@ public final class MetaRescue {
      * @throws JetStreamException 10224 if that cannot or need not be done
      */
     public int lowerQuorum(long quorum) {
-        ReplicaRank own = ReplicaRank.of(cluster.self(), identity.store(), seat);
+        ReplicaRank own = ReplicaRank.of(cluster.self(), identity.store(), membership);
         int voters = own.voters().isEmpty()
-                ? cluster.charter().founders().size()
+                ? cluster.bootstrapRecord().initialMembers().size()
                 : own.voters().size();
         int before = isLowered() ? loweredQuorum : voters / 2 + 1;
-        String obstacle = quorum < 1 || quorum > before
+        String denial = quorum < 1 || quorum > before
                 ? "raft: rescue quorum must be between 1 and current quorum"
-                : obstacle(own);
-        if (obstacle != null) {
-            throw JetStreamError.CLUSTER_RESCUE.toException(obstacle);
+                : denial(own);
+        if (denial != null) {
+            throw JetStreamError.CLUSTER_RESCUE.toException(denial);
         }
         loweredQuorum = (int) quorum;
-        loweredAt = cluster.pace().nanoTime();
+        loweredAt = cluster.clusterClock().nanoTime();
         cluster.log()
                 .warn("JetStream: unsafe quorum rescue applied, quorum lowered " + before + " -> " + quorum + " for "
                         + LOWERED_FOR.toMinutes() + " minutes");
@@ -112,8 +113,8 @@ public final class MetaRescue {
         return cluster.hosting().setup().server();
     }
 
-    private @Nullable String obstacle(ReplicaRank own) {
-        if (own.isLed() || cluster.roster().leaderOf(MetaGroup.ID) != null) {
+    private @Nullable String denial(ReplicaRank own) {
+        if (own.isLed() || cluster.livePeers().leaderOf(MetaGroup.ID) != null) {
             return "raft: leader is known";
         }
         if (own.isEmpty()) {
@@ -123,8 +124,8 @@ public final class MetaRescue {
         if (!own.isVoter() && cluster.catalog().serverNames(true).contains(cluster.self())) {
             return "raft: not a voting member";
         }
-        return cluster.roster().online().keySet().stream()
-                .filter(cluster.roster()::copiesFilesOnly)
+        return cluster.livePeers().online().keySet().stream()
+                .filter(cluster.livePeers()::copiesFilesOnly)
                 .findFirst()
                 .map(server -> "server '" + server + "' runs an older version: upgrade or stop it")
                 .orElse(null);
@@ -136,20 +137,20 @@ public final class MetaRescue {
     }
 
     private boolean isLowered() {
-        return loweredQuorum > 0 && !cluster.pace().hasPassed(LOWERED_FOR, loweredAt);
+        return loweredQuorum > 0 && !cluster.clusterClock().hasPassed(LOWERED_FOR, loweredAt);
     }
 
     /** Called about once a second. */
     void review() {
-        if (cluster.roster().leaderOf(MetaGroup.ID) != null) {
+        if (cluster.livePeers().leaderOf(MetaGroup.ID) != null) {
             loweredQuorum = 0;
         } else if (!isExamining
-                && seat.isOpen()
-                && (isLowered() || seat.status().log().voters().size() == 2)) {
+                && membership.isOpen()
+                && (isLowered() || membership.status().log().voters().size() == 2)) {
             isExamining = true;
             MetaEpoch epoch = identity.epoch();
             ReplicaRank.gather(
-                            cluster, MetaGroup.ID, cluster.roster().online().keySet())
+                            cluster, MetaGroup.ID, cluster.livePeers().online().keySet())
                     .thenAccept(standings -> consider(epoch, standings))
                     .whenComplete((done, failure) -> isExamining = false);
         }
@@ -183,7 +184,8 @@ public final class MetaRescue {
             long id = cluster.hosting().setup().random().nextLong(1, Long.MAX_VALUE);
             follow(epoch.next(
                     id,
-                    new Continuation(epoch.id(), seat.group().founders(), best.server(), best.store(), isLossless)));
+                    new Continuation(
+                            epoch.id(), membership.group().initialMembers(), best.server(), best.store(), isLossless)));
         }
     }
 
@@ -210,7 +212,7 @@ public final class MetaRescue {
                                         ? ", which has all of it"
                                         : ". Changes of streams that it has missed are lost: check the streams, and remove the servers that are gone"));
         loweredQuorum = 0;
-        seat.replace(groupOf(epoch), () -> replicaOf(epoch));
+        membership.replace(groupOf(epoch), () -> replicaOf(epoch));
         heartbeat.run();
     }
 

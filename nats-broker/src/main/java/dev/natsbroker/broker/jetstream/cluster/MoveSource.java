@@ -21,11 +21,11 @@ final class MoveSource {
     static final Call<PageRequest, LastPage> LAST = new Call<>("move-last", PageRequest.class, LastPage.class);
 
     private final ClusterContext cluster;
-    private final StreamOwners homes;
+    private final StreamOwners streamOwners;
 
-    MoveSource(ClusterContext cluster, StreamOwners homes) {
+    MoveSource(ClusterContext cluster, StreamOwners streamOwners) {
         this.cluster = cluster;
-        this.homes = homes;
+        this.streamOwners = streamOwners;
     }
 
     void start() {
@@ -42,8 +42,8 @@ final class MoveSource {
         if (!stage.equals(MoveDecisions.Stage.of(cluster.catalog().find(stage.key())))) {
             return Retries.unavailable();
         }
-        StreamOwners.Held held = homes.require(stage.key());
-        return held.home()
+        StreamOwners.Held held = streamOwners.require(stage.key());
+        return held.streamOwner()
                 .act(
                         cluster.catalog().revision(),
                         () -> held.copy().ask(() -> {

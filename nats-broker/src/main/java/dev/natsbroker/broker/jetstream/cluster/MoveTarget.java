@@ -30,26 +30,26 @@ final class MoveTarget {
             new Call<>("move-advance", MoveDecisions.Stage.class, Long.class);
 
     private static final int STREAMS_AT_ONCE = 4;
-    private static final Duration PATIENCE = Duration.ofMillis(500);
+    private static final Duration TIMEOUT = Duration.ofMillis(500);
 
     private final ClusterContext cluster;
-    private final StreamOwners homes;
+    private final StreamOwners streamOwners;
     private final Set<StreamKey> waiting = new LinkedHashSet<>();
     private final Set<StreamKey> running = new HashSet<>();
 
-    MoveTarget(ClusterContext cluster, StreamOwners homes) {
+    MoveTarget(ClusterContext cluster, StreamOwners streamOwners) {
         this.cluster = cluster;
-        this.homes = homes;
+        this.streamOwners = streamOwners;
     }
 
     /** Fetches a stream if it moves here. One that is frozen does not wait for its turn. */
     void consider(StreamKey key) {
         StreamRecord stream = cluster.catalog().find(key);
         Move move = stream == null ? null : stream.move();
-        StreamOwners.Held target = move == null ? null : homes.find(key, move.target());
+        StreamOwners.Held target = move == null ? null : streamOwners.find(key, move.target());
         if (stream == null
                 || target == null
-                || target.home().isOnHold()
+                || target.streamOwner().isOnHold()
                 || stream.movesInPlace()
                 || running.contains(key)) {
             return;
@@ -59,10 +59,10 @@ final class MoveTarget {
             return;
         }
         running.add(key);
-        new Pass(Objects.requireNonNull(MoveDecisions.Stage.of(stream)), stream.site(), target)
+        new Pass(Objects.requireNonNull(MoveDecisions.Stage.of(stream)), stream.assignment(), target)
                 .run()
                 .thenRun(() -> announceArrival(stream))
-                .exceptionallyCompose(failure -> cluster.pace().pause(PATIENCE, cluster.control()))
+                .exceptionallyCompose(failure -> cluster.clusterClock().pause(TIMEOUT, cluster.control()))
                 .thenRunAsync(() -> ended(key), cluster.control());
     }
 
@@ -71,8 +71,8 @@ final class MoveTarget {
         Move move = Objects.requireNonNull(before.move());
         StreamRecord now = cluster.catalog().find(before.key());
         boolean onlyChangesServers = move.origin().equals(before.config())
-                && move.target().isReplicated() == before.site().isReplicated();
-        if (onlyChangesServers && now != null && now.site().equals(move.target())) {
+                && move.target().isReplicated() == before.assignment().isReplicated();
+        if (onlyChangesServers && now != null && now.assignment().equals(move.target())) {
             cluster.parts()
                     .advisories()
                     .publish(
@@ -110,7 +110,7 @@ final class MoveTarget {
                     .thenCompose(done -> stage.frozenAt() == 0 ? CompletableFuture.completedFuture(true) : lastPage())
                     .thenCompose(done -> cluster.askMetaLeader(ADVANCE, stage))
                     .thenCompose(revision -> cluster.attempts()
-                            .await(PATIENCE, () -> cluster.catalog().revision() >= revision))
+                            .await(TIMEOUT, () -> cluster.catalog().revision() >= revision))
                     .thenAccept(isKnown -> {});
         }
 
@@ -143,19 +143,21 @@ final class MoveTarget {
         private <P> CompletableFuture<P> fetch(Call<MoveSource.PageRequest, P> call, long from) {
             return cluster.attempts()
                     .repeat(
-                            PATIENCE,
+                            TIMEOUT,
                             () -> cluster.ask(
-                                    source.leaderIn(cluster.roster()), call, new MoveSource.PageRequest(stage, from)));
+                                    source.leaderIn(cluster.livePeers()),
+                                    call,
+                                    new MoveSource.PageRequest(stage, from)));
         }
 
         /** An earlier leader's pass may have ended the move meanwhile: then the stream runs here, and must not be touched. */
         private <T> CompletableFuture<T> write(Function<StreamReplica, T> change) {
             long revision = cluster.catalog().revision();
             if (!stage.equals(MoveDecisions.Stage.of(cluster.catalog().find(stage.key())))
-                    || !target.home().accepts(revision)) {
+                    || !target.streamOwner().accepts(revision)) {
                 return Retries.unavailable();
             }
-            return cluster.onControl(target.home()
+            return cluster.onControl(target.streamOwner()
                     .act(
                             revision,
                             () -> target.copy().ask(() -> {

@@ -22,14 +22,14 @@ final class OtherClusters {
 
     private final LivePeers strangers;
 
-    OtherClusters(ClusterClock pace) {
-        this.strangers = new LivePeers(pace);
+    OtherClusters(ClusterClock clusterClock) {
+        this.strangers = new LivePeers(clusterClock);
     }
 
     /** Whether the sender of a heartbeat has a catalog that cannot be joined with that of this store. */
     static boolean isForeign(Heartbeat heartbeat, StoreIdentity identity) {
-        BootstrapRecord own = identity.charter();
-        BootstrapRecord other = heartbeat.charter();
+        BootstrapRecord own = identity.bootstrapRecord();
+        BootstrapRecord other = heartbeat.bootstrapRecord();
         return own != null
                 && other != null
                 && (!own.equals(other) || heartbeat.recovery().epoch().divergesFrom(identity.epoch()));
@@ -41,9 +41,10 @@ final class OtherClusters {
     }
 
     /** The name of a cluster for an operator. */
-    static String nameOf(@Nullable BootstrapRecord charter, MetaEpoch epoch) {
+    static String nameOf(@Nullable BootstrapRecord bootstrapRecord, MetaEpoch epoch) {
         Continuation how = epoch.continuation();
-        return Objects.requireNonNull(charter).id() + (how == null ? "" : " (continued from '" + how.survivor() + "')");
+        return Objects.requireNonNull(bootstrapRecord).id()
+                + (how == null ? "" : " (continued from '" + how.survivor() + "')");
     }
 
     void heard(String server, Heartbeat heartbeat) {

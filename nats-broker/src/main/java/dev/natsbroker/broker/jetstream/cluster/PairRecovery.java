@@ -33,7 +33,7 @@ final class PairRecovery {
         }
         for (GroupRecord group : cluster.catalog().groups().values()) {
             if (group.servers().size() == 2
-                    && cluster.roster().leaderOf(group.id()) == null
+                    && cluster.livePeers().leaderOf(group.id()) == null
                     && cluster.catalog().isUsed(group)
                     && examining.add(group.id())) {
                 ReplicaRank.gather(cluster, group.id(), group.servers())
@@ -56,12 +56,12 @@ final class PairRecovery {
         if (isOtherAway ? !isAwaited(group) : standings.stream().noneMatch(ReplicaRank::hasLostLog)) {
             return CompletableFuture.completedFuture(null);
         }
-        Continuation how = new Continuation(group.id(), group.founders(), best.server(), best.store(), true);
+        Continuation how = new Continuation(group.id(), group.initialMembers(), best.server(), best.store(), true);
         return new RescueDecisions(meta)
                 .continueGroup(how, group.servers(), List.of())
                 .thenAccept(id -> cluster.log()
                         .info("JetStream: group " + best.group() + " continues as "
-                                + cluster.charter().id() + '-' + id
+                                + cluster.bootstrapRecord().id() + '-' + id
                                 + " from server '" + best.server() + "', which has all of it: the other server "
                                 + (isOtherAway ? "is away, and a stream has to move" : "has lost its log")));
     }
@@ -71,8 +71,8 @@ final class PairRecovery {
         return cluster.catalog().streams().stream().anyMatch(stream -> {
             Move move = stream.move();
             return move != null
-                    && stream.site().group() == group.id()
-                    && move.target().leaderIn(cluster.roster()) != null;
+                    && stream.assignment().group() == group.id()
+                    && move.target().leaderIn(cluster.livePeers()) != null;
         });
     }
 }

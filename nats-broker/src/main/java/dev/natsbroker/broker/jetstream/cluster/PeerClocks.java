@@ -13,19 +13,19 @@ final class PeerClocks {
 
     private static final Duration TOLERANCE = Duration.ofSeconds(10);
     /** A heartbeat that was held up looks like a clock that is behind, until the next ones arrive. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration WARNING_INTERVAL = Duration.ofHours(1);
 
     private final BrokerClock clock;
-    private final ClusterClock pace;
+    private final ClusterClock clusterClock;
     private final ServerLog log;
     private final Map<String, Long> differsSince = new HashMap<>();
     private final Map<String, Long> warnedAt = new HashMap<>();
 
-    PeerClocks(BrokerClock clock, ClusterClock pace, ServerLog log) {
+    PeerClocks(BrokerClock clock, ClusterClock clusterClock, ServerLog log) {
         this.clock = clock;
-        this.pace = pace;
+        this.clusterClock = clusterClock;
         this.log = log;
     }
 
@@ -34,15 +34,16 @@ final class PeerClocks {
                 .minusMillis(clock.now().toEpochMilli());
         if (heartbeat.clockMillis() == 0 || ahead.abs().compareTo(TOLERANCE) <= 0) {
             differsSince.remove(server);
-        } else if (pace.hasPassed(PATIENCE, differsSince.computeIfAbsent(server, name -> pace.nanoTime()))) {
+        } else if (clusterClock.hasPassed(
+                TIMEOUT, differsSince.computeIfAbsent(server, name -> clusterClock.nanoTime()))) {
             warn(server, ahead);
         }
     }
 
     private void warn(String server, Duration ahead) {
         Long last = warnedAt.get(server);
-        if (last == null || pace.hasPassed(WARNING_INTERVAL, last)) {
-            warnedAt.put(server, pace.nanoTime());
+        if (last == null || clusterClock.hasPassed(WARNING_INTERVAL, last)) {
+            warnedAt.put(server, clusterClock.nanoTime());
             log.warn(
                     "JetStream: the clock of server '" + server + "' is "
                             + ahead.abs().plusMillis(500).toSeconds() + " s "

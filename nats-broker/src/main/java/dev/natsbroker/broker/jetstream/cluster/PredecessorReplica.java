@@ -35,9 +35,10 @@ record PredecessorReplica(ClusterContext cluster, StoreIdentity identity, GroupR
         }
         boolean isMeta = group.id() == MetaGroup.ID;
         ReplicaTransfer.Place earlier =
-                place(isMeta ? MetaEpoch.nameOf(how.earlier()) : Long.toString(how.earlier()), how.founders());
+                place(isMeta ? MetaEpoch.nameOf(how.earlier()) : Long.toString(how.earlier()), how.initialMembers());
         ReplicaTransfer.Place next = place(
-                isMeta ? MetaEpoch.nameOf(epochAfter(how.earlier())) : Long.toString(group.id()), group.founders());
+                isMeta ? MetaEpoch.nameOf(epochAfter(how.earlier())) : Long.toString(group.id()),
+                group.initialMembers());
         new ReplicaTransfer(cluster.replicas(), earlier, next)
                 .run(roleIn(how), !isMeta && identity.hasTakenPart(group));
     }
@@ -55,8 +56,8 @@ record PredecessorReplica(ClusterContext cluster, StoreIdentity identity, GroupR
         return how.isLossless() ? Consensus.Role.SOLE_MEMBER_IF_VOTER : Consensus.Role.SOLE_MEMBER;
     }
 
-    private ReplicaTransfer.Place place(String name, Map<String, String> founders) {
+    private ReplicaTransfer.Place place(String name, Map<String, String> initialMembers) {
         return new ReplicaTransfer.Place(
-                cluster.charter().id() + '-' + name, cluster.directory().resolve(name), founders);
+                cluster.bootstrapRecord().id() + '-' + name, cluster.directory().resolve(name), initialMembers);
     }
 }

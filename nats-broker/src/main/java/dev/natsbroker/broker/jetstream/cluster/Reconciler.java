@@ -27,7 +27,7 @@ final class Reconciler {
     private static final Duration RETRY = Duration.ofMillis(250);
 
     private final ClusterContext cluster;
-    private final StreamOwners homes;
+    private final StreamOwners streamOwners;
     private final StreamSteps steps;
     private final Runnable onServing;
     private final Set<StreamKey> due = new LinkedHashSet<>();
@@ -37,19 +37,19 @@ final class Reconciler {
     private boolean isStopped;
 
     /** @param onServing is notified when a home has begun to serve its streams */
-    Reconciler(ClusterContext cluster, StreamOwners homes, Runnable onServing) {
+    Reconciler(ClusterContext cluster, StreamOwners streamOwners, Runnable onServing) {
         this.cluster = cluster;
-        this.homes = homes;
-        this.steps = new StreamSteps(cluster, homes, new StreamAdoption(cluster, homes.local()));
+        this.streamOwners = streamOwners;
+        this.steps = new StreamSteps(cluster, streamOwners, new StreamAdoption(cluster, streamOwners.local()));
         this.onServing = onServing;
     }
 
     /** Looks at these streams, and at all streams of homes that can act for the first time. */
     void review(Collection<StreamKey> keys) {
         due.addAll(keys);
-        for (StreamOwner home : homes.acting()) {
-            if (!home.isSurveyed()) {
-                due.addAll(home.survey(cluster.catalog()));
+        for (StreamOwner streamOwner : streamOwners.acting()) {
+            if (!streamOwner.isSurveyed()) {
+                due.addAll(streamOwner.survey(cluster.catalog()));
                 onServing.run();
             }
         }
@@ -59,7 +59,7 @@ final class Reconciler {
     /** Looks at all streams. */
     void reviewAll() {
         review(List.of());
-        homes.acting().forEach(home -> review(home.survey(cluster.catalog())));
+        streamOwners.acting().forEach(streamOwner -> review(streamOwner.survey(cluster.catalog())));
     }
 
     /** Whether nothing is left to do for a stream. */
@@ -127,12 +127,12 @@ final class Reconciler {
                             + " as the cluster has decided, which is tried again: " + cause);
         }
         seen(key);
-        cluster.pace().after(RETRY, cluster.control(), () -> review(List.of(key)));
+        cluster.clusterClock().after(RETRY, cluster.control(), () -> review(List.of(key)));
     }
 
     private void seen(StreamKey key) {
-        for (StreamOwner home : homes.acting()) {
-            if (home.seen(key)) {
+        for (StreamOwner streamOwner : streamOwners.acting()) {
+            if (streamOwner.seen(key)) {
                 onServing.run();
             }
         }

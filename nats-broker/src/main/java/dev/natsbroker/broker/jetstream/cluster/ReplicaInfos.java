@@ -23,14 +23,14 @@ record ReplicaInfos(ClusterContext cluster, Groups groups) {
     /** Null if this server has no such replica. */
     @Nullable
     CompletableFuture<FollowedStream> of(StreamRecord stream) {
-        Groups.Joined group = groups.joined().get(stream.site().group());
+        Groups.Joined group = groups.joined().get(stream.assignment().group());
         StreamReplica copy =
-                group == null ? null : group.streams().copy(stream.site().copy());
+                group == null ? null : group.streams().copy(stream.assignment().copy());
         if (group == null || copy == null || copy.entry() != null) {
             return null;
         }
         return copy.ask(() -> {
-            ClusterInfo servers = new ClusterInfos(cluster).ofGroup(stream.key(), group.seat(), null);
+            ClusterInfo servers = new ClusterInfos(cluster).ofGroup(stream.key(), group.membership(), null);
             List<ConsumerInfo> consumers = copy.consumers().stream()
                     .filter(kept -> !kept.definition().config().direct())
                     .map(kept -> kept.info(

@@ -43,13 +43,13 @@ record ReplicaRank(
 
     /** The best one is the greatest: a voter with the latest log, as in an election. All servers agree on it. */
     static final Comparator<ReplicaRank> BY_WORTH = Comparator.comparing(ReplicaRank::isVoter)
-            .thenComparingLong(standing -> standing.last.term())
+            .thenComparingLong(rank -> rank.last.term())
             .thenComparingLong(ReplicaRank::reach)
             .thenComparing(ReplicaRank::isComplete)
             .thenComparing(ReplicaRank::server, Comparator.reverseOrder());
 
-    static ReplicaRank of(String server, String store, GroupMembership seat) {
-        ReplicaStatus status = seat.status();
+    static ReplicaRank of(String server, String store, GroupMembership membership) {
+        ReplicaStatus status = membership.status();
         GroupStatus log = status.log();
         return new ReplicaRank(
                 server,
@@ -57,19 +57,18 @@ record ReplicaRank(
                 status.group(),
                 log.voters(),
                 log.leader() != null,
-                server.equals(log.leader()) && seat.lacksMembers(),
+                server.equals(log.leader()) && membership.lacksMembers(),
                 status.isLoaded(),
-                status.isLoaded() && seat.isCompleteOn(server),
+                status.isLoaded() && membership.isCompleteOn(server),
                 log.stored().last(),
                 log.committed(),
                 status.applied());
     }
 
     /** Those of the servers that are online. Fails unless all of them answer: nobody may be passed over who is only slow, or of an older version. */
-    static CompletableFuture<List<ReplicaRank>> gather(
-            ClusterContext cluster, long group, Collection<String> servers) {
+    static CompletableFuture<List<ReplicaRank>> gather(ClusterContext cluster, long group, Collection<String> servers) {
         List<CompletableFuture<ReplicaRank>> answers = servers.stream()
-                .filter(cluster.roster()::isOnline)
+                .filter(cluster.livePeers()::isOnline)
                 .sorted()
                 .map(server -> cluster.ask(server, CALL, group))
                 .toList();

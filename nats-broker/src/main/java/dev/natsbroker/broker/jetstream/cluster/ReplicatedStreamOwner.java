@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplicatedStreamOwner extends StreamOwner {
 
     private final ClusterContext cluster;
-    private final GroupMembership seat;
+    private final GroupMembership membership;
     private final GroupLeader lead;
     private final Instant since;
     private CompletableFuture<Void> handingOver = CompletableFuture.completedFuture(null);
@@ -25,17 +25,17 @@ final class ReplicatedStreamOwner extends StreamOwner {
     /** Shared by all who ask before it begins. */
     private @Nullable CompletableFuture<Boolean> nextConfirmation;
 
-    ReplicatedStreamOwner(ClusterContext cluster, GroupMembership seat, GroupLeader lead) {
+    ReplicatedStreamOwner(ClusterContext cluster, GroupMembership membership, GroupLeader lead) {
         super(lead.takeCopies());
         this.cluster = cluster;
-        this.seat = seat;
+        this.membership = membership;
         this.lead = lead;
-        this.isOnHold = seat.lacksMembers();
+        this.isOnHold = membership.lacksMembers();
         this.since = cluster.hosting().setup().clock().now();
     }
 
-    GroupMembership seat() {
-        return seat;
+    GroupMembership membership() {
+        return membership;
     }
 
     long term() {
@@ -52,7 +52,7 @@ final class ReplicatedStreamOwner extends StreamOwner {
      *
      * @param onChange is notified when the streams are not served any more, and if they have to be served again
      */
-    CompletableFuture<Void> handOver(String server, Runnable onChange) {
+    CompletableFuture<Void> transferLeadership(String server, Runnable onChange) {
         if (!isHandingOver()) {
             handingOver = cluster.onControl(lead.withdraw())
                     .thenCompose(withdrawn -> new RequestDrain(cluster).await())
@@ -61,7 +61,7 @@ final class ReplicatedStreamOwner extends StreamOwner {
                         onChange.run();
                         return cluster.onControl(lead.rest());
                     })
-                    .thenCompose(rested -> seat.handOver(server))
+                    .thenCompose(rested -> membership.transferLeadership(server))
                     .whenComplete((done, failure) -> {
                         isResting = failure == null; // the news that the term has ended may come later
                         onChange.run();
@@ -79,7 +79,7 @@ final class ReplicatedStreamOwner extends StreamOwner {
     /** Returns whether the hold has just ended. */
     boolean reviewHold() {
         boolean wasOnHold = isOnHold;
-        isOnHold = wasOnHold && seat.lacksMembers();
+        isOnHold = wasOnHold && membership.lacksMembers();
         return wasOnHold && !isOnHold;
     }
 
@@ -95,12 +95,12 @@ final class ReplicatedStreamOwner extends StreamOwner {
     /** See {@link GroupLeader#freeze}. */
     CompletableFuture<Long> freeze(long revision, long number) {
         return cluster.onControl(lead.freeze(revision, number))
-                .whenComplete((position, failure) -> seat.tellCommitted());
+                .whenComplete((position, failure) -> membership.tellCommitted());
     }
 
     @Override
-    boolean holds(Assignment site) {
-        return site.group() == seat.group().id();
+    boolean holds(Assignment assignment) {
+        return assignment.group() == membership.group().id();
     }
 
     @Override
@@ -134,6 +134,6 @@ final class ReplicatedStreamOwner extends StreamOwner {
 
     @Override
     ClusterInfo describe(StreamKey key) {
-        return new ClusterInfos(cluster).ofGroup(key, seat, since);
+        return new ClusterInfos(cluster).ofGroup(key, membership, since);
     }
 }

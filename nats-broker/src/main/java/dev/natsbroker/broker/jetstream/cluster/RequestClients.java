@@ -46,7 +46,7 @@ public final class RequestClients {
     /** Asks the other servers; completes on the control lane, with {@code otherwise} if none of them knows. */
     public CompletableFuture<ClientInfo> find(String request, ClientInfo otherwise) {
         CompletableFuture<ClientInfo> found = new CompletableFuture<>();
-        CompletableFuture<?>[] asking = cluster.roster().online().keySet().stream()
+        CompletableFuture<?>[] asking = cluster.livePeers().online().keySet().stream()
                 .filter(server -> !server.equals(cluster.self()))
                 .map(server -> cluster.ask(server, CLIENT, request).thenAccept(json -> {
                     if (!json.isEmpty()) {

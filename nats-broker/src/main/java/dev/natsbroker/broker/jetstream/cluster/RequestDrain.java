@@ -9,7 +9,7 @@ record RequestDrain(ClusterContext cluster) {
     private static final Call<Boolean, Boolean> ECHO = new Call<>("echo", Boolean.class, Boolean.class);
 
     /** A server that hangs must not use up the two retries of 250 ms that clients make. */
-    private static final Duration PATIENCE = Duration.ofMillis(250);
+    private static final Duration TIMEOUT = Duration.ofMillis(250);
 
     /** Accounts have other connections than the echo, and leaf nodes are further away. */
     private static final Duration MARGIN = Duration.ofMillis(50);
@@ -20,10 +20,10 @@ record RequestDrain(ClusterContext cluster) {
 
     /** Never fails: the refusal of an older server has made the same round trip. */
     CompletableFuture<Void> await() {
-        CompletableFuture<?> echoes = CompletableFuture.allOf(cluster.roster().online().keySet().stream()
+        CompletableFuture<?> echoes = CompletableFuture.allOf(cluster.livePeers().online().keySet().stream()
                 .map(server -> cluster.ask(server, ECHO, true).exceptionally(failure -> false))
                 .toArray(CompletableFuture[]::new));
-        return CompletableFuture.anyOf(echoes, cluster.pace().pause(PATIENCE, cluster.control()))
-                .thenCompose(over -> cluster.pace().pause(MARGIN, cluster.control()));
+        return CompletableFuture.anyOf(echoes, cluster.clusterClock().pause(TIMEOUT, cluster.control()))
+                .thenCompose(over -> cluster.clusterClock().pause(MARGIN, cluster.control()));
     }
 }

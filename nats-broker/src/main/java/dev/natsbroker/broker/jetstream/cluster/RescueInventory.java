@@ -31,13 +31,14 @@ record RescueInventory(List<RescueReport.Kept> streams, List<LeftOver> leftOver)
     static CompletableFuture<RescueInventory> of(ClusterContext cluster, Groups.Joined group) {
         Map<Long, Long> missing = group.streams().progress().incomplete();
         List<CompletableFuture<RescueReport.Kept>> kept = cluster.catalog().streams().stream()
-                .filter(stream -> stream.site().group() == group.seat().group().id())
+                .filter(stream -> stream.assignment().group()
+                        == group.membership().group().id())
                 .sorted(Comparator.comparing(StreamRecord::account)
                         .thenComparing(stream -> stream.config().name()))
                 .map(stream -> keptOf(
                         stream.key(),
-                        group.streams().copy(stream.site().copy()),
-                        missing.getOrDefault(stream.site().copy(), 0L)))
+                        group.streams().copy(stream.assignment().copy()),
+                        missing.getOrDefault(stream.assignment().copy(), 0L)))
                 .toList();
         List<LeftOver> leftOver = group.streams().copies().stream()
                 .filter(copy -> isLeftOver(cluster, copy))
@@ -49,7 +50,8 @@ record RescueInventory(List<RescueReport.Kept> streams, List<LeftOver> leftOver)
                         kept.stream().map(CompletableFuture::join).toList(), leftOver));
     }
 
-    private static CompletableFuture<RescueReport.Kept> keptOf(StreamKey key, @Nullable StreamReplica copy, long missing) {
+    private static CompletableFuture<RescueReport.Kept> keptOf(
+            StreamKey key, @Nullable StreamReplica copy, long missing) {
         if (copy == null) { // the replica has missed its creation or its arrival
             return CompletableFuture.completedFuture(
                     new RescueReport.Kept(key.account(), key.name(), 0, 0, StreamInfos.timeOf(0), 0));
@@ -67,14 +69,14 @@ record RescueInventory(List<RescueReport.Kept> streams, List<LeftOver> leftOver)
         StreamRecord stream = cluster.catalog().find(StreamOwner.keyOf(copy));
         if (stream == null
                 || !stream.created().equals(copy.created())
-                || cluster.numberOf(copy) >= stream.site().copy()) {
+                || cluster.numberOf(copy) >= stream.assignment().copy()) {
             return false;
         }
-        GroupRecord group = cluster.catalog().groups().get(stream.site().group());
+        GroupRecord group = cluster.catalog().groups().get(stream.assignment().group());
         boolean isRescued = group != null
                 && group.continuation() != null
                 && !group.continuation().isLossless();
-        return isRescued || stream.site().leaderIn(cluster.roster()) == null;
+        return isRescued || stream.assignment().leaderIn(cluster.livePeers()) == null;
     }
 
     /** This one with what was missing {@code before}: a replica that nobody can repair gives that up at once, and lacks nothing then. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.jetstream.meta.GroupRecord;
@@ -27,7 +28,7 @@ final class StoreIdentity {
      *
      * @param server the name of the server
      * @param store made by chance at the first start
-     * @param charter the cluster, once there is one
+     * @param bootstrapRecord the cluster, once there is one
      * @param groups the groups in which it has taken part: if the log of one is missing, it was lost
      * @param isExtension whether it has joined the cluster of its hub, as a leaf node
      * @param epoch that of its meta group; null stands for the first
@@ -35,7 +36,7 @@ final class StoreIdentity {
     private record Contents(
             String server,
             String store,
-            @Nullable BootstrapRecord charter,
+            @JsonProperty("charter") @Nullable BootstrapRecord bootstrapRecord,
             Set<Long> groups,
             boolean isExtension,
             @Nullable MetaEpoch epoch) {}
@@ -55,7 +56,7 @@ final class StoreIdentity {
         Folders.make(disk, directory);
         RecordFile<Contents> file = new RecordFile<>(disk, directory.resolve("identity"), Contents.class);
         Contents found = file.read();
-        if (found != null && found.charter != null && !found.server.equals(server)) {
+        if (found != null && found.bootstrapRecord != null && !found.server.equals(server)) {
             throw new IOException("The JetStream store " + directory.getParent() + " belongs to server '" + found.server
                     + "', but this one is named '" + server + "': set server_name to '" + found.server
                     + "', or start with an empty store_dir");
@@ -72,16 +73,16 @@ final class StoreIdentity {
     }
 
     @Nullable
-    BootstrapRecord charter() {
-        return contents.charter;
+    BootstrapRecord bootstrapRecord() {
+        return contents.bootstrapRecord;
     }
 
     boolean isExtension() {
         return contents.isExtension;
     }
 
-    void join(BootstrapRecord charter, boolean asExtension, MetaEpoch epoch) throws IOException {
-        change(old -> new Contents(old.server, old.store, charter, old.groups, asExtension, epoch));
+    void join(BootstrapRecord bootstrapRecord, boolean asExtension, MetaEpoch epoch) throws IOException {
+        change(old -> new Contents(old.server, old.store, bootstrapRecord, old.groups, asExtension, epoch));
     }
 
     MetaEpoch epoch() {
@@ -89,7 +90,7 @@ final class StoreIdentity {
     }
 
     void enter(MetaEpoch epoch) throws IOException {
-        change(old -> new Contents(old.server, old.store, old.charter, old.groups, old.isExtension, epoch));
+        change(old -> new Contents(old.server, old.store, old.bootstrapRecord, old.groups, old.isExtension, epoch));
     }
 
     boolean hasTakenPart(GroupRecord group) {
@@ -97,15 +98,16 @@ final class StoreIdentity {
     }
 
     /** Whether this very store is among the founders of a group, and has never promised anything there. */
-    boolean isFounding(GroupRecord group) {
-        return contents.store.equals(group.founders().get(contents.server)) && !contents.groups.contains(group.id());
+    boolean isBootstrapping(GroupRecord group) {
+        return contents.store.equals(group.initialMembers().get(contents.server))
+                && !contents.groups.contains(group.id());
     }
 
     void tookPart(GroupRecord group) throws IOException {
         change(old -> {
             Set<Long> groups = new TreeSet<>(old.groups);
             groups.add(group.id());
-            return new Contents(old.server, old.store, old.charter, groups, old.isExtension, old.epoch);
+            return new Contents(old.server, old.store, old.bootstrapRecord, groups, old.isExtension, old.epoch);
         });
     }
 

@@ -15,23 +15,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamAdoption {
 
-    static final Call<StreamDecisions.Foundling, Long> ADOPT =
-            new Call<>("adopt", StreamDecisions.Foundling.class, Long.class);
+    static final Call<StreamDecisions.UnplacedStream, Long> ADOPT =
+            new Call<>("adopt", StreamDecisions.UnplacedStream.class, Long.class);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final ClusterContext cluster;
-    private final LocalStreamOwner home;
+    private final LocalStreamOwner streamOwner;
 
-    StreamAdoption(ClusterContext cluster, LocalStreamOwner home) {
+    StreamAdoption(ClusterContext cluster, LocalStreamOwner streamOwner) {
         this.cluster = cluster;
-        this.home = home;
+        this.streamOwner = streamOwner;
     }
 
     /** @param known what the catalog has under the name of the copy */
     CompletableFuture<?> next(StreamReplica copy, @Nullable StreamRecord known) {
-        if (known != null && home.holds(known.site()) && known.created().equals(copy.created())) {
-            return copy.change(() -> copy.assign(cluster.assignment(known.site())));
+        if (known != null
+                && streamOwner.holds(known.assignment())
+                && known.created().equals(copy.created())) {
+            return copy.change(() -> copy.assign(cluster.assignment(known.assignment())));
         }
         if (known != null) {
             return setAside(copy, "name");
@@ -49,9 +51,9 @@ final class StreamAdoption {
             }
             return cluster.askMetaLeader(
                             ADOPT,
-                            new StreamDecisions.Foundling(cluster.self(), copy.account(), copy.created(), config))
+                            new StreamDecisions.UnplacedStream(cluster.self(), copy.account(), copy.created(), config))
                     .thenCompose(revision -> cluster.attempts()
-                            .await(PATIENCE, () -> cluster.catalog().revision() >= revision));
+                            .await(TIMEOUT, () -> cluster.catalog().revision() >= revision));
         });
     }
 
@@ -61,7 +63,7 @@ final class StreamAdoption {
             return copy.change(copy::stop);
         }
         // An entry from before the rescue is another stream, or the source of a move that this copy was the target of.
-        if (holder == home && (known == null || known.site().copy() > cluster.numberOf(copy))) {
+        if (holder == streamOwner && (known == null || known.assignment().copy() > cluster.numberOf(copy))) {
             return next(copy, known);
         }
         holder.remove(copy);
@@ -73,7 +75,7 @@ final class StreamAdoption {
     }
 
     private CompletableFuture<Boolean> setAside(StreamReplica copy, String what) {
-        home.remove(copy);
+        streamOwner.remove(copy);
         cluster.log()
                 .warn("JetStream: stream " + StreamOwner.keyOf(copy)
                         + " of this server is not served, because another stream of the cluster has its " + what

@@ -56,7 +56,7 @@ abstract sealed class StreamOwner permits LocalStreamOwner, ReplicatedStreamOwne
     final Set<StreamKey> survey(Catalog catalog) {
         Set<StreamKey> keys = new LinkedHashSet<>(copies.keySet());
         catalog.streams().stream()
-                .filter(stream -> stream.sites().stream().anyMatch(this::holds))
+                .filter(stream -> stream.assignments().stream().anyMatch(this::holds))
                 .map(StreamRecord::key)
                 .forEach(keys::add);
         if (unseen == null) {
@@ -81,7 +81,7 @@ abstract sealed class StreamOwner permits LocalStreamOwner, ReplicatedStreamOwne
     }
 
     /** Whether this is the place that a site names. */
-    abstract boolean holds(Assignment site);
+    abstract boolean holds(Assignment assignment);
 
     /** Whether this revision of the catalog may be acted on. An older one could bring back a stream that has moved or was deleted. */
     abstract boolean accepts(long revision);

@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 final class StreamOwners {
 
     /** A copy, and where it is. */
-    record Held(StreamOwner home, StreamReplica copy) {
+    record Held(StreamOwner streamOwner, StreamReplica copy) {
 
         /** Completes on any lane once all that the copy holds is committed, and no other leader can have acted on this revision before. */
         CompletableFuture<Boolean> committed(long revision) {
-            return home.act(revision, () -> copy.ask(() -> true));
+            return streamOwner.act(revision, () -> copy.ask(() -> true));
         }
     }
 
@@ -49,10 +49,10 @@ final class StreamOwners {
     }
 
     /** Remembers a hand-over of a group until a moment after its end. */
-    void noteHandOver(long group, CompletableFuture<?> handOver) {
+    void trackTransfer(long group, CompletableFuture<?> transfer) {
         handedOver.add(group);
-        handOver.whenComplete((done, failure) ->
-                cluster.pace().after(NEWS_TIME, cluster.control(), () -> handedOver.remove(Long.valueOf(group))));
+        transfer.whenComplete((done, failure) -> cluster.clusterClock()
+                .after(NEWS_TIME, cluster.control(), () -> handedOver.remove(Long.valueOf(group))));
     }
 
     /** Whether this server is handing a group over, or has just done so. */
@@ -64,29 +64,29 @@ final class StreamOwners {
     List<StreamOwner> acting() {
         List<StreamOwner> all = new ArrayList<>(led.values());
         all.add(local);
-        all.removeIf(home -> !home.accepts(cluster.catalog().revision()));
+        all.removeIf(streamOwner -> !streamOwner.accepts(cluster.catalog().revision()));
         return all;
     }
 
     /** The one of them that a site names, or null. */
     @Nullable
-    StreamOwner of(Assignment site) {
-        StreamOwner home = site.isReplicated() ? led.get(site.group()) : local;
-        return home != null
-                        && home.holds(site)
-                        && home.accepts(cluster.catalog().revision())
-                ? home
+    StreamOwner of(Assignment assignment) {
+        StreamOwner streamOwner = assignment.isReplicated() ? led.get(assignment.group()) : local;
+        return streamOwner != null
+                        && streamOwner.holds(assignment)
+                        && streamOwner.accepts(cluster.catalog().revision())
+                ? streamOwner
                 : null;
     }
 
     /** The copy that a site names, if it is in one of them. */
     @Nullable
-    Held find(StreamKey key, Assignment site) {
-        StreamOwner home = of(site);
-        if (home != null) {
-            for (StreamReplica copy : home.copiesOf(key)) {
-                if (cluster.numberOf(copy) == site.copy()) {
-                    return new Held(home, copy);
+    Held find(StreamKey key, Assignment assignment) {
+        StreamOwner streamOwner = of(assignment);
+        if (streamOwner != null) {
+            for (StreamReplica copy : streamOwner.copiesOf(key)) {
+                if (cluster.numberOf(copy) == assignment.copy()) {
+                    return new Held(streamOwner, copy);
                 }
             }
         }
@@ -96,7 +96,7 @@ final class StreamOwners {
     /** The copy that counts; fails with 10008 if this server does not lead it. */
     Held require(StreamKey key) {
         StreamRecord stream = cluster.catalog().find(key);
-        Held held = stream == null ? null : find(key, stream.site());
+        Held held = stream == null ? null : find(key, stream.assignment());
         if (held == null) {
             throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
         }
@@ -107,7 +107,7 @@ final class StreamOwners {
     @Nullable
     StreamEntry running(StreamKey key) {
         StreamRecord stream = cluster.catalog().find(key);
-        Held held = stream == null ? null : find(key, stream.site());
+        Held held = stream == null ? null : find(key, stream.assignment());
         StreamEntry entry = held == null ? null : held.copy.entry();
         return entry != null && entry.account().find(key.name()) == entry ? entry : null;
     }

@@ -52,21 +52,21 @@ public final class StreamQueries {
     private static final Call<Origin, Boolean> ORIGIN = new Call<>("origin", Origin.class, Boolean.class);
 
     private static final Call<StreamKey, Boolean> BROKEN = new Call<>("broken", StreamKey.class, Boolean.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(4);
-    private static final Duration SHORT_PATIENCE = Duration.ofSeconds(1);
-    private static final Duration ORIGIN_PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration ORIGIN_TIMEOUT = Duration.ofSeconds(1);
 
     private final ClusterContext cluster;
     private final Catalog catalog;
-    private final StreamOwners homes;
+    private final StreamOwners streamOwners;
     private final Reconciler reconciler;
     private final Groups groups;
     private final Map<StreamKey, String> origins = new HashMap<>();
 
-    StreamQueries(ClusterContext cluster, StreamOwners homes, Reconciler reconciler, Groups groups) {
+    StreamQueries(ClusterContext cluster, StreamOwners streamOwners, Reconciler reconciler, Groups groups) {
         this.cluster = cluster;
         this.catalog = cluster.catalog();
-        this.homes = homes;
+        this.streamOwners = streamOwners;
         this.reconciler = reconciler;
         this.groups = groups;
     }
@@ -78,34 +78,37 @@ public final class StreamQueries {
         cluster.answer(CONSUMER, this::requireConsumerHere);
         cluster.answer(ORIGIN, origin -> {
             origins.put(origin.stream, origin.cluster);
-            cluster.pace().after(SHORT_PATIENCE, cluster.control(), () -> origins.remove(origin.stream));
+            cluster.clusterClock().after(SHORT_TIMEOUT, cluster.control(), () -> origins.remove(origin.stream));
             return CompletableFuture.completedFuture(true);
         });
     }
 
     /** Whether the stream runs on this server. */
     public boolean runsHere(StreamKey key) {
-        return homes.running(key) != null;
+        return streamOwners.running(key) != null;
     }
 
     /** Whether this server has stopped the stream to hand it over, so that others may still take it for the leader. */
     public boolean restsHere(StreamRecord stream) {
-        ReplicatedStreamOwner home = homes.led().get(stream.site().group());
-        return home == null ? homes.hasHandedOver(stream.site().group()) : home.isResting() || stream.movesInPlace();
+        ReplicatedStreamOwner streamOwner =
+                streamOwners.led().get(stream.assignment().group());
+        return streamOwner == null
+                ? streamOwners.hasHandedOver(stream.assignment().group())
+                : streamOwner.isResting() || stream.movesInPlace();
     }
 
     /** Completes once it is sure that this server still leads the stream, so that it knows every acknowledged message. */
     public CompletableFuture<Boolean> confirmLead(StreamKey key) {
-        return cluster.onControl(homes.require(key).home().confirm());
+        return cluster.onControl(streamOwners.require(key).streamOwner().confirm());
     }
 
     /** The info of a stream as JSON, once it runs as the catalog says. A move gets a moment to end. */
     public CompletableFuture<String> info(StreamKey key, String version) {
         return cluster.attempts()
-                .await(SHORT_PATIENCE, () -> MoveDecisions.Stage.of(catalog.find(key)) == null)
+                .await(SHORT_TIMEOUT, () -> MoveDecisions.Stage.of(catalog.find(key)) == null)
                 .thenCompose(hasArrived -> cluster.attempts()
                         .repeat(
-                                PATIENCE,
+                                TIMEOUT,
                                 () -> ask(leaderOf(catalog.require(key)), List.of(key), version)
                                         .thenCompose(infos -> Optional.ofNullable(infos.get(key.name()))
                                                 .map(CompletableFuture::completedFuture)
@@ -133,10 +136,10 @@ public final class StreamQueries {
         Predicate<StreamRecord> isAwaited =
                 stream -> !all.containsKey(stream.config().name())
                         && catalog.find(stream.key()) != null
-                        && !stream.site().isOfflineIn(cluster.roster());
+                        && !stream.assignment().isOfflineIn(cluster.livePeers());
         return cluster.attempts()
                 .repeat(
-                        SHORT_PATIENCE,
+                        SHORT_TIMEOUT,
                         () -> infos(streams.stream().filter(isAwaited).toList()).thenCompose(found -> {
                             all.putAll(found);
                             return streams.stream().anyMatch(isAwaited)
@@ -162,7 +165,7 @@ public final class StreamQueries {
     }
 
     private @Nullable String leaderOf(StreamRecord stream) {
-        return stream.site().leaderIn(cluster.roster());
+        return stream.assignment().leaderIn(cluster.livePeers());
     }
 
     private CompletableFuture<Map<String, String>> ask(
@@ -174,12 +177,12 @@ public final class StreamQueries {
     private CompletableFuture<Infos> infosHere(InfoRequest request) {
         Predicate<StreamKey> isSettled = key -> catalog.revision() >= request.revision && reconciler.isSettled(key);
         return cluster.attempts()
-                .await(SHORT_PATIENCE, () -> request.streams.stream().allMatch(isSettled))
+                .await(SHORT_TIMEOUT, () -> request.streams.stream().allMatch(isSettled))
                 .thenCompose(areAll -> {
                     Map<String, String> byName = new HashMap<>();
                     List<CompletableFuture<?>> asking = new ArrayList<>();
                     for (StreamKey key : request.streams) {
-                        StreamEntry entry = homes.running(key);
+                        StreamEntry entry = streamOwners.running(key);
                         if (entry != null && isSettled.test(key)) {
                             asking.add(entry.ask(consumers -> consumers.whenShown(StreamInfos.of(consumers, false, "")))
                                     .thenCompose(shown -> shown)
@@ -205,7 +208,7 @@ public final class StreamQueries {
 
     /** Fails if the consumers of a stream do not allow a new configuration, or if nobody can tell. */
     public CompletableFuture<Boolean> check(StreamRecord stream, StreamConfig config) {
-        if (!stream.site().isReplicated() && leaderOf(stream) == null) {
+        if (!stream.assignment().isReplicated() && leaderOf(stream) == null) {
             throw JetStreamError.STREAM_OFFLINE.toException();
         }
         return config.consumerLimits().equals(stream.config().consumerLimits())
@@ -214,7 +217,7 @@ public final class StreamQueries {
     }
 
     private CompletableFuture<Boolean> checkHere(Proposal proposal) {
-        StreamEntry entry = homes.running(proposal.stream);
+        StreamEntry entry = streamOwners.running(proposal.stream);
         return entry == null
                 ? Retries.unavailable()
                 : entry.ask(consumers -> {
@@ -226,13 +229,13 @@ public final class StreamQueries {
     /** Fails if a stream has no such consumer, or if nobody can tell: consumers are not in the catalog. */
     public CompletableFuture<Boolean> requireConsumer(StreamKey key, String name) {
         return cluster.attempts()
-                .await(SHORT_PATIENCE, () -> catalog.find(key) == null || leaderOf(catalog.require(key)) != null)
+                .await(SHORT_TIMEOUT, () -> catalog.find(key) == null || leaderOf(catalog.require(key)) != null)
                 .thenCompose(hasLeader ->
                         cluster.ask(leaderOf(catalog.require(key)), CONSUMER, new ConsumerName(key, name)));
     }
 
     private CompletableFuture<Boolean> requireConsumerHere(ConsumerName consumer) {
-        StreamEntry entry = homes.running(consumer.stream);
+        StreamEntry entry = streamOwners.running(consumer.stream);
         return entry == null
                 ? Retries.unavailable()
                 : entry.ask(consumers -> {
@@ -253,7 +256,7 @@ public final class StreamQueries {
         String own = new ClusterInfos(cluster).clusterName();
         return isSuperCluster()
                 ? cluster.attempts()
-                        .await(ORIGIN_PATIENCE, () -> origins.containsKey(key))
+                        .await(ORIGIN_TIMEOUT, () -> origins.containsKey(key))
                         .thenApply(isTold -> Objects.requireNonNullElse(origins.remove(key), own))
                 : CompletableFuture.completedFuture(own);
     }

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 /** Continues the group of a stream from its best replica, when an operator says that the majority is gone for good. Used on the control lane. */
 public final class StreamRescue {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(4);
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     private final ClusterContext cluster;
     private final MetaContext meta;
@@ -46,7 +46,7 @@ public final class StreamRescue {
     public CompletableFuture<RescueReport> rescue(StreamKey key, String server, boolean isDryRun) {
         GroupRecord group = cluster.catalog()
                 .groups()
-                .get(cluster.catalog().require(key).site().group());
+                .get(cluster.catalog().require(key).assignment().group());
         if (group == null) {
             throw refusal("the stream has one replica: start its server, or restore it from a backup");
         }
@@ -108,9 +108,10 @@ public final class StreamRescue {
             GroupRecord group, ReplicaRank survivor, boolean hasAll, RescueInventory before) {
         Set<String> servers = new TreeSet<>(group.servers());
         servers.retainAll(cluster.catalog().serverNames(false));
-        servers.removeIf(server -> !cluster.roster().isOnline(server));
+        servers.removeIf(server -> !cluster.livePeers().isOnline(server));
         servers.add(survivor.server());
-        Continuation how = new Continuation(group.id(), group.founders(), survivor.server(), survivor.store(), false);
+        Continuation how =
+                new Continuation(group.id(), group.initialMembers(), survivor.server(), survivor.store(), false);
         return new RescueDecisions(meta)
                 .continueGroup(
                         how,
@@ -121,12 +122,12 @@ public final class StreamRescue {
                 .thenCompose(id -> {
                     cluster.log()
                             .warn("JetStream: group " + survivor.group() + " is rescued, and continues as "
-                                    + cluster.charter().id() + '-' + id + ". "
+                                    + cluster.bootstrapRecord().id() + '-' + id + ". "
                                     + report(group, survivor, hasAll, before).warning());
                     return cluster.attempts()
                             .repeat(
-                                    PATIENCE,
-                                    () -> cluster.ask(cluster.roster().leaderOf(id), RescueInventory.CALL, id))
+                                    TIMEOUT,
+                                    () -> cluster.ask(cluster.livePeers().leaderOf(id), RescueInventory.CALL, id))
                             .thenApply(after -> after.lacking(before))
                             .exceptionally(failure -> before);
                 });

@@ -27,23 +27,23 @@ import org.jspecify.annotations.Nullable;
  * group that the successor leads. Owned by the control lane.
  */
 public final class StreamStepDowns {
-    private record GroupHandOver(long group, String server) {}
+    private record TransferRequest(long group, String server) {}
 
     private static final Call<StepDownDecisions.Request, Long> ADD_GROUP =
             new Call<>("step-down-group", StepDownDecisions.Request.class, Long.class);
     private static final Call<StepDownDecisions.Request, Long> BEGIN =
             new Call<>("step-down", StepDownDecisions.Request.class, Long.class);
-    private static final Call<GroupHandOver, Boolean> HAND_OVER =
-            new Call<>("hand-over", GroupHandOver.class, Boolean.class);
+    private static final Call<TransferRequest, Boolean> TRANSFER_LEADERSHIP =
+            new Call<>("hand-over", TransferRequest.class, Boolean.class);
 
-    private static final Duration GROUP_PATIENCE = Duration.ofSeconds(4);
-    private static final Duration CATALOG_PATIENCE = Duration.ofMillis(500);
-    private static final Duration MOVE_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration GROUP_TIMEOUT = Duration.ofSeconds(4);
+    private static final Duration CATALOG_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(10);
 
     private final ClusterContext cluster;
-    private final StreamOwners homes;
+    private final StreamOwners streamOwners;
     private final LeadershipTransfer leadership;
-    private final StreamQueries inquiries;
+    private final StreamQueries queries;
     private final Consumer<StreamKey> review;
 
     /** The streams that are stepping down, with their successors. */
@@ -52,48 +52,51 @@ public final class StreamStepDowns {
     /** @param review starts a stream again if it may run */
     StreamStepDowns(
             ClusterContext cluster,
-            StreamOwners homes,
+            StreamOwners streamOwners,
             LeadershipTransfer leadership,
-            StreamQueries inquiries,
+            StreamQueries queries,
             Consumer<StreamKey> review) {
         this.cluster = cluster;
-        this.homes = homes;
+        this.streamOwners = streamOwners;
         this.leadership = leadership;
-        this.inquiries = inquiries;
+        this.queries = queries;
         this.review = review;
     }
 
     void start(MetaContext meta) {
         cluster.answer(ADD_GROUP, new StepDownDecisions(meta)::addGroup);
         cluster.answer(BEGIN, new StepDownDecisions(meta)::begin);
-        cluster.answer(InPlaceTarget.THAW, new MoveDecisions(meta)::thaw);
-        cluster.answer(HAND_OVER, request -> {
-            ReplicatedStreamOwner home = homes.led().get(request.group);
-            return home == null || !home.seat().successors().contains(request.server)
+        cluster.answer(InPlaceTarget.UNFREEZE, new MoveDecisions(meta)::unfreeze);
+        cluster.answer(TRANSFER_LEADERSHIP, request -> {
+            ReplicatedStreamOwner streamOwner = streamOwners.led().get(request.group);
+            return streamOwner == null || !streamOwner.membership().successors().contains(request.server)
                     ? Retries.unavailable()
-                    : leadership.stepDown(home, request.server);
+                    : leadership.stepDown(streamOwner, request.server);
         });
     }
 
     /** Completes when the other server serves the stream. */
     public CompletableFuture<Boolean> stepDown(StreamKey key, @Nullable Placement wanted) {
-        if (!(homes.require(key).home() instanceof ReplicatedStreamOwner home)) {
+        if (!(streamOwners.require(key).streamOwner() instanceof ReplicatedStreamOwner streamOwner)) {
             return CompletableFuture.completedFuture(true);
         }
         StreamRecord stream = cluster.catalog().require(key);
-        if (home.isHandingOver() || leaving.containsKey(key) || stream.movesInPlace()) {
+        if (streamOwner.isHandingOver() || leaving.containsKey(key) || stream.movesInPlace()) {
             return Retries.unavailable();
         }
         SiblingGroups siblings = siblingsOf(stream);
         if (!siblings.areReachable()) {
             return leadership.stepDown(
-                    home, leadership.successors(home.seat(), wanted).get(0));
+                    streamOwner,
+                    leadership.successors(streamOwner.membership(), wanted).get(0));
         }
         String successor = siblings.bestOf(
-                leadership.successorsOfStream(home.seat(), stream.site().copy(), wanted), leaving.values());
-        boolean canMove = stream.move() == null && cluster.roster().leaderOf(MetaGroup.ID) != null;
+                leadership.successorsOfStream(
+                        streamOwner.membership(), stream.assignment().copy(), wanted),
+                leaving.values());
+        boolean canMove = stream.move() == null && cluster.livePeers().leaderOf(MetaGroup.ID) != null;
         if (siblings.isAlone() && (siblings.ledBy(successor) == null || !canMove)) {
-            return leadership.stepDown(home, successor);
+            return leadership.stepDown(streamOwner, successor);
         }
         if (!canMove) {
             throw (stream.move() == null
@@ -102,54 +105,59 @@ public final class StreamStepDowns {
                     .toException();
         }
         leaving.put(key, successor);
-        return move(stream, new StepDownDecisions.Request(key, stream.site().copy(), successor))
+        return move(
+                        stream,
+                        new StepDownDecisions.Request(key, stream.assignment().copy(), successor))
                 .whenComplete((done, failure) -> leaving.remove(key));
     }
 
     private SiblingGroups siblingsOf(StreamRecord stream) {
-        return new SiblingGroups(cluster.catalog(), cluster.roster(), stream);
+        return new SiblingGroups(cluster.catalog(), cluster.livePeers(), stream);
     }
 
     private CompletableFuture<Boolean> move(StreamRecord stream, StepDownDecisions.Request request) {
         return cluster.attempts()
-                .repeat(GROUP_PATIENCE, () -> provideGroup(stream, request))
-                .thenCompose(provided -> request.server().equals(stream.site().leaderIn(cluster.roster()))
-                        ? CompletableFuture.completedFuture(true)
-                        : begin(request).thenCompose(begun -> awaitArrival(request)));
+                .repeat(GROUP_TIMEOUT, () -> provideGroup(stream, request))
+                .thenCompose(
+                        provided -> request.server().equals(stream.assignment().leaderIn(cluster.livePeers()))
+                                ? CompletableFuture.completedFuture(true)
+                                : begin(request).thenCompose(begun -> awaitArrival(request)));
     }
 
     /** Takes a step towards a group that the successor leads; fails until there is one. */
     private CompletableFuture<Boolean> provideGroup(StreamRecord stream, StepDownDecisions.Request request) {
         SiblingGroups siblings = siblingsOf(stream);
         if (siblings.ledBy(request.server()) != null
-                || request.server().equals(stream.site().leaderIn(cluster.roster()))) {
+                || request.server().equals(stream.assignment().leaderIn(cluster.livePeers()))) {
             return CompletableFuture.completedFuture(true);
         }
         GroupRecord unused = siblings.unused();
         CompletableFuture<?> step = unused == null && siblings.mayGrow()
                 ? cluster.askMetaLeader(ADD_GROUP, request).thenCompose(this::awaitCatalog)
-                : handOver(unused == null ? siblings.spare() : unused, request.server());
+                : transferLeadership(unused == null ? siblings.spare() : unused, request.server());
         return step.thenCompose(done -> Retries.unavailable());
     }
 
-    private CompletableFuture<Boolean> handOver(@Nullable GroupRecord group, String server) {
+    private CompletableFuture<Boolean> transferLeadership(@Nullable GroupRecord group, String server) {
         return group == null
                 ? Retries.unavailable()
-                : cluster.ask(cluster.roster().leaderOf(group.id()), HAND_OVER, new GroupHandOver(group.id(), server));
+                : cluster.ask(
+                        cluster.livePeers().leaderOf(group.id()),
+                        TRANSFER_LEADERSHIP,
+                        new TransferRequest(group.id(), server));
     }
 
     private CompletableFuture<Boolean> awaitCatalog(long revision) {
-        return cluster.attempts()
-                .await(CATALOG_PATIENCE, () -> cluster.catalog().revision() >= revision);
+        return cluster.attempts().await(CATALOG_TIMEOUT, () -> cluster.catalog().revision() >= revision);
     }
 
     /** The stream first serves what is on its way to it. Once withdrawn it has to stop, also if it then starts here again. */
     private CompletableFuture<Boolean> begin(StepDownDecisions.Request request) {
-        StreamReplica copy = homes.require(request.key()).copy();
+        StreamReplica copy = streamOwners.require(request.key()).copy();
         return cluster.onControl(copy.change(copy::withdraw))
                 .thenCompose(withdrawn -> new RequestDrain(cluster).await())
                 .thenCompose(drained ->
-                        cluster.attempts().repeat(CATALOG_PATIENCE, () -> cluster.askMetaLeader(BEGIN, request)))
+                        cluster.attempts().repeat(CATALOG_TIMEOUT, () -> cluster.askMetaLeader(BEGIN, request)))
                 .thenCompose(this::awaitCatalog)
                 .whenComplete((begun, failure) -> cluster.onControl(copy.change(copy::stop))
                         .whenComplete((stopped, refusal) -> review.accept(request.key())));
@@ -158,18 +166,18 @@ public final class StreamStepDowns {
     private CompletableFuture<Boolean> awaitArrival(StepDownDecisions.Request request) {
         StreamKey key = request.key();
         return cluster.attempts()
-                .await(MOVE_PATIENCE, () -> {
+                .await(MOVE_TIMEOUT, () -> {
                     StreamRecord stream = cluster.catalog().find(key);
                     return stream == null
                             || !stream.movesInPlace()
-                            || stream.site().copy() != request.copy();
+                            || stream.assignment().copy() != request.copy();
                 })
                 .thenCompose(hasEnded -> {
-                    if (cluster.catalog().require(key).site().copy() == request.copy()) {
+                    if (cluster.catalog().require(key).assignment().copy() == request.copy()) {
                         throw JetStreamError.RAFT_GENERAL.toException(
                                 "server \"" + request.server() + "\" did not take over, see its log");
                     }
-                    return inquiries.infos(List.of(cluster.catalog().require(key)));
+                    return queries.infos(List.of(cluster.catalog().require(key)));
                 })
                 .thenApply(served -> true);
     }

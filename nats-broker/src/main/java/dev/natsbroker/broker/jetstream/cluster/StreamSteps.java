@@ -21,16 +21,16 @@ final class StreamSteps {
 
     private final ClusterContext cluster;
     private final Catalog catalog;
-    private final StreamOwners homes;
+    private final StreamOwners streamOwners;
     private final StreamAdoption adoption;
     private final MoveTarget arrivals;
 
-    StreamSteps(ClusterContext cluster, StreamOwners homes, StreamAdoption adoption) {
+    StreamSteps(ClusterContext cluster, StreamOwners streamOwners, StreamAdoption adoption) {
         this.cluster = cluster;
         this.catalog = cluster.catalog();
-        this.homes = homes;
+        this.streamOwners = streamOwners;
         this.adoption = adoption;
-        this.arrivals = new MoveTarget(cluster, homes);
+        this.arrivals = new MoveTarget(cluster, streamOwners);
     }
 
     /** Begins the next step; null if there is nothing to do. */
@@ -42,46 +42,48 @@ final class StreamSteps {
             return step;
         }
         if (stream.movesInPlace()) {
-            return new InPlaceTarget(cluster, homes).next(stream);
+            return new InPlaceTarget(cluster, streamOwners).next(stream);
         }
-        for (Assignment site : stream.sites()) {
-            StreamOwner home = homes.of(site);
-            if (home != null && homes.find(key, site) == null) {
-                return create(home, stream, site);
+        for (Assignment assignment : stream.assignments()) {
+            StreamOwner streamOwner = streamOwners.of(assignment);
+            if (streamOwner != null && streamOwners.find(key, assignment) == null) {
+                return create(streamOwner, stream, assignment);
             }
         }
         arrivals.consider(key);
-        StreamOwners.Held held = homes.find(key, stream.site());
+        StreamOwners.Held held = streamOwners.find(key, stream.assignment());
         return held == null ? null : run(held, stream);
     }
 
     /** A copy is deleted only if the catalog has placed it once and does not name it any more. */
     private @Nullable CompletableFuture<?> clearAway(StreamKey key, @Nullable StreamRecord stream) {
-        for (StreamOwner home : homes.acting()) {
-            for (StreamReplica copy : home.copiesOf(key)) {
+        for (StreamOwner streamOwner : streamOwners.acting()) {
+            for (StreamReplica copy : streamOwner.copiesOf(key)) {
                 long number = cluster.numberOf(copy);
                 if (number == 0) {
                     return adoption.next(copy, stream);
                 }
                 if (catalog.hasLost(number)) {
-                    return adoption.afterRescue(home, copy, stream);
+                    return adoption.afterRescue(streamOwner, copy, stream);
                 }
                 if (number <= catalog.revision()
-                        && (stream == null || stream.sites().stream().noneMatch(site -> site.copy() == number))) {
-                    return cluster.onControl(home.drop(catalog.revision(), number, copy, true))
-                            .thenRun(() -> home.remove(copy));
+                        && (stream == null
+                                || stream.assignments().stream()
+                                        .noneMatch(assignment -> assignment.copy() == number))) {
+                    return cluster.onControl(streamOwner.drop(catalog.revision(), number, copy, true))
+                            .thenRun(() -> streamOwner.remove(copy));
                 }
             }
         }
         return null;
     }
 
-    private CompletableFuture<?> create(StreamOwner home, StreamRecord stream, Assignment site) {
-        StreamDefinition definition = cluster.definitionOf(stream, site);
-        return cluster.onControl(home.create(catalog.revision(), site.copy(), definition))
+    private CompletableFuture<?> create(StreamOwner streamOwner, StreamRecord stream, Assignment assignment) {
+        StreamDefinition definition = cluster.definitionOf(stream, assignment);
+        return cluster.onControl(streamOwner.create(catalog.revision(), assignment.copy(), definition))
                 .thenAccept(copy -> {
-                    home.add(copy);
-                    if (site.equals(stream.site())) {
+                    streamOwner.add(copy);
+                    if (assignment.equals(stream.assignment())) {
                         cluster.parts()
                                 .advisories()
                                 .publish(
@@ -100,8 +102,8 @@ final class StreamSteps {
             return null;
         }
         if (entry == null
-                && (held.home().isOnHold()
-                        || catalog.revision() < cluster.roster().rescuedAt(cluster.charter()))) {
+                && (held.streamOwner().isOnHold()
+                        || catalog.revision() < cluster.livePeers().rescuedAt(cluster.bootstrapRecord()))) {
             return null; // in the second case, this copy may be one that the cluster has given up
         }
         if (entry == null) {
@@ -113,7 +115,8 @@ final class StreamSteps {
         if (entry.config().inForce().equals(stream.config().inForce())) {
             return null;
         }
-        return cluster.onControl(held.home().act(catalog.revision(), () -> CompletableFuture.completedFuture(entry)))
+        return cluster.onControl(
+                        held.streamOwner().act(catalog.revision(), () -> CompletableFuture.completedFuture(entry)))
                 .thenCompose(fenced -> account.change(entry, stream.config()));
     }
 
@@ -121,11 +124,12 @@ final class StreamSteps {
      * A stream takes all that its store holds at its start for committed, which its last run in this term may have left open. And a leader that does not
      * know yet that it is deposed may have only the beginning of a stream whose move its successor has ended.
      */
-    private CompletableFuture<?> startOnceCommitted(StreamOwners.Held held, JetStreamAccount account, StreamRecord stream) {
+    private CompletableFuture<?> startOnceCommitted(
+            StreamOwners.Held held, JetStreamAccount account, StreamRecord stream) {
         return cluster.onControl(held.committed(catalog.revision())).thenCompose(committed -> {
             boolean isStillWanted = stream.equals(catalog.find(stream.key()))
                     && cluster.engine().account(stream.account()) == account
-                    && held.equals(homes.find(stream.key(), stream.site()))
+                    && held.equals(streamOwners.find(stream.key(), stream.assignment()))
                     && account.find(stream.config().name()) == null;
             return isStillWanted ? start(held, account, stream) : CompletableFuture.completedFuture(null);
         });
@@ -133,15 +137,15 @@ final class StreamSteps {
 
     private CompletableFuture<?> start(StreamOwners.Held held, JetStreamAccount account, StreamRecord stream) {
         StreamKey key = stream.key();
-        return held.home()
+        return held.streamOwner()
                 .act(
                         catalog.revision(),
                         () -> held.copy()
                                 .ask(() -> held.copy()
-                                        .start(account, () -> held.home().describe(key))))
+                                        .start(account, () -> held.streamOwner().describe(key))))
                 .thenCompose(consumers -> consumers.stream().listening().thenApply(done -> consumers))
                 .thenAcceptAsync(
-                        consumers -> announce(key, consumers, held.home().describe(key)), cluster.control());
+                        consumers -> announce(key, consumers, held.streamOwner().describe(key)), cluster.control());
     }
 
     private void announce(StreamKey key, StreamConsumers consumers, ClusterInfo servers) {

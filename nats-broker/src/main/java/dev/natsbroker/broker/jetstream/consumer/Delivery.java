@@ -38,8 +38,8 @@ final class Delivery {
     private final PushDelivery push;
     private final DeliveryWriter writer;
     private final RateLimit rateLimit = new RateLimit();
-    private final ReplayDelay pace;
-    private final ResettableTimer paceAlarm;
+    private final ReplayDelay replayDelay;
+    private final ResettableTimer replayTimer;
     private final Runnable onPaced;
     private final StoredMessage message = new StoredMessage();
     private int entry;
@@ -65,9 +65,9 @@ final class Delivery {
         this.group = group;
         this.push = push;
         this.writer = new DeliveryWriter(context, ackScope);
-        this.pace = new ReplayDelay(context);
+        this.replayDelay = new ReplayDelay(context);
         this.onPaced = onPaced;
-        this.paceAlarm = new ResettableTimer(context.timers, context.clock, onPaced);
+        this.replayTimer = new ResettableTimer(context.timers, context.clock, onPaced);
         this.stalledUntilNanos = context.clock.nanoTime();
         configured();
     }
@@ -82,7 +82,7 @@ final class Delivery {
     }
 
     void stop() {
-        paceAlarm.cancel();
+        replayTimer.cancel();
     }
 
     /** Delivers what can be delivered, up to a limit. */
@@ -101,7 +101,7 @@ final class Delivery {
         long stall = context.host.publisher().takeStallNanos();
         if (stall > 0) {
             stalledUntilNanos = nowNanos + stall;
-            paceAlarm.at(stalledUntilNanos);
+            replayTimer.at(stalledUntilNanos);
         }
         return end == End.YIELDED && stall > 0 ? End.PACED : end;
     }
@@ -148,7 +148,7 @@ final class Delivery {
     }
 
     private @Nullable End pushOne() {
-        if (!push.hasRoom()) {
+        if (!push.hasSpace()) {
             return End.NO_RECEIVER;
         }
         End end = peek();
@@ -206,12 +206,12 @@ final class Delivery {
     }
 
     private boolean isTooEarly(long size) {
-        long wait = pace.waitNanos(message.sequence(), storedAt(), nowNanos);
+        long wait = replayDelay.waitNanos(message.sequence(), storedAt(), nowNanos);
         if (rateLimit.isSet()) {
             wait = Math.max(wait, rateLimit.waitNanos(size, nowNanos));
         }
         if (wait > 0) {
-            paceAlarm.in(wait);
+            replayTimer.in(wait);
             return true;
         }
         rateLimit.take(size);
@@ -223,7 +223,7 @@ final class Delivery {
     }
 
     private void delivered() {
-        pace.sent(storedAt(), nowNanos);
+        replayDelay.sent(storedAt(), nowNanos);
         if (isAgain()) {
             state.deliverAgain(entry, epochNanos);
             redelivery.delivered(pending.deliveries(entry), nowNanos);

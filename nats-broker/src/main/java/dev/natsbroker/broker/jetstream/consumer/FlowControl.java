@@ -36,7 +36,7 @@ final class FlowControl {
     }
 
     /** Whether a message may be delivered. */
-    boolean hasRoom() {
+    boolean hasSpace() {
         return !isOn() || outstanding <= window;
     }
 

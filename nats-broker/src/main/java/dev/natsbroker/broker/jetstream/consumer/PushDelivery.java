@@ -106,8 +106,8 @@ final class PushDelivery {
         return lostNanos;
     }
 
-    boolean hasRoom() {
-        return open && flowControl.hasRoom();
+    boolean hasSpace() {
+        return open && flowControl.hasSpace();
     }
 
     byte[] target() {

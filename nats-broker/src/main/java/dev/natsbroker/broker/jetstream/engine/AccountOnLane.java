@@ -153,9 +153,9 @@ final class AccountOnLane implements StreamHost {
     }
 
     @Override
-    public @Nullable Refusal roomFor(boolean memory, long bytes) {
-        Refusal refusal = resources.roomFor(memory, bytes, replicas.count);
-        return refusal == null && memory && !heap.hasRoomFor(bytes) ? Refusal.SERVER : refusal;
+    public @Nullable Refusal spaceFor(boolean memory, long bytes) {
+        Refusal refusal = resources.spaceFor(memory, bytes, replicas.count);
+        return refusal == null && memory && !heap.hasSpaceFor(bytes) ? Refusal.SERVER : refusal;
     }
 
     @Override

@@ -84,15 +84,15 @@ public final class AccountResources {
     }
 
     /** Why {@code bytes} more cannot be stored in a stream with so many replicas, or null if they can. Any thread. */
-    public StreamHost.@Nullable Refusal roomFor(boolean memory, long bytes, int replicas) {
+    public StreamHost.@Nullable Refusal spaceFor(boolean memory, long bytes, int replicas) {
         if ((missingTiers & 1 << replicas) != 0) {
             return StreamHost.Refusal.NO_TIER;
         }
         RemainingLimits known = share;
-        if (known == null ? !usage.hasRoomFor(memory, bytes) : !known.hasRoomFor(usage, memory, bytes, replicas)) {
+        if (known == null ? !usage.hasSpaceFor(memory, bytes) : !known.hasSpaceFor(usage, memory, bytes, replicas)) {
             return StreamHost.Refusal.ACCOUNT;
         }
-        return server.hasRoomFor(memory, bytes) ? null : StreamHost.Refusal.SERVER;
+        return server.hasSpaceFor(memory, bytes) ? null : StreamHost.Refusal.SERVER;
     }
 
     /** Counts one more consumer. Any thread. */

@@ -46,10 +46,10 @@ final class DeferredLog implements CommandLog {
     }
 
     @Override
-    public void lackRoom() {
+    public void lackSpace() {
         SharedLog own = log;
         if (own != null) {
-            own.lackRoom();
+            own.lackSpace();
         }
     }
 

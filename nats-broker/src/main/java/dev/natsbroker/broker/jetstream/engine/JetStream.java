@@ -87,7 +87,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     private final StoreRoot root;
     private final List<LaneResources> lanes;
     private final LaneStores stores;
-    private final LaneMaintenance upkeep;
+    private final LaneMaintenance maintenance;
     private final Map<String, JetStreamAccount> accounts = new ConcurrentHashMap<>();
     private final UnusedStreams unused = new UnusedStreams();
     private final SpaceReserve reserve;
@@ -119,7 +119,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
                 heap,
                 setup.systemAccount());
         stores.limitBatches(options.limits().batch());
-        this.upkeep = new LaneMaintenance(stores, setup.clock(), setup.log(), this::adviseOutOfSpace);
+        this.maintenance = new LaneMaintenance(stores, setup.clock(), setup.log(), this::adviseOutOfSpace);
         JournalOptions journal = setup.storage().journal().forDiskOf(usableBytes());
         this.reserve = new SpaceReserve(setup.disk(), root.reserve(), journal.reserveBytes());
         this.unwrittenMax = journal.reserveBytes() / RESERVE_PARTS / lanes.size();
@@ -181,7 +181,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
             LaneLog local = lane.local();
             SharedLog opened = logs.open(lane.number(), recovery.startPosition(), lane, local);
             lane.lane().execute(() -> local.opened(opened, UnwrittenTails.writtenAtOnce(unwrittenMax)));
-            upkeep.start(lane);
+            maintenance.start(lane);
         }
         reserve.restore(); // before a lane opens it
     }
@@ -402,7 +402,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     }
 
     private CompletableFuture<Void> closeAll() {
-        return CompletableFuture.allOf(lanes.stream().map(upkeep::close).toArray(CompletableFuture[]::new));
+        return CompletableFuture.allOf(lanes.stream().map(maintenance::close).toArray(CompletableFuture[]::new));
     }
 
     /** Ends the threads. */

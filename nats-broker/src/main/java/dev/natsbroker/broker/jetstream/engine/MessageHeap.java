@@ -34,7 +34,7 @@ final class MessageHeap {
     }
 
     /** Whether {@code bytes} more can be held. */
-    boolean hasRoomFor(long bytes) {
+    boolean hasSpaceFor(long bytes) {
         return used.get() + bytes <= max;
     }
 

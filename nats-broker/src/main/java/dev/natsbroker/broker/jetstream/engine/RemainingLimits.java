@@ -8,7 +8,7 @@ package dev.natsbroker.broker.jetstream.engine;
  */
 public record RemainingLimits(long[] memoryCeilings, long[] fileCeilings) {
 
-    boolean hasRoomFor(StorageUsage here, boolean memory, long bytes, int replicas) {
+    boolean hasSpaceFor(StorageUsage here, boolean memory, long bytes, int replicas) {
         long ceiling = (memory ? memoryCeilings : fileCeilings)[replicas];
         return ceiling < 0 || here.used(memory) + bytes <= ceiling;
     }

@@ -42,12 +42,12 @@ final class RestoreChecks {
         if (message.payloadLength > max || size > max + SERVER_HEADERS_MAX) {
             throw refusal("message sequence " + message.sequence + " exceeds maximum payload size");
         }
-        requireRoomFor(stream, size + message.subjectLength);
+        requireSpaceFor(stream, size + message.subjectLength);
     }
 
     /** Fails unless account and server have space for so many bytes more, an unsigned number. */
-    static void requireRoomFor(Stream stream, long bytes) {
-        if (bytes < 0 || bytes > BYTES_MAX || stream.usage().roomFor(bytes) != null) {
+    static void requireSpaceFor(Stream stream, long bytes) {
+        if (bytes < 0 || bytes > BYTES_MAX || stream.usage().spaceFor(bytes) != null) {
             throw (stream.config().storage() == StorageType.MEMORY
                             ? JetStreamError.MEMORY_RESOURCES_EXCEEDED
                             : JetStreamError.STORAGE_RESOURCES_EXCEEDED)

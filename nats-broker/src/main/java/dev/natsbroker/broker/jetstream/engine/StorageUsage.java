@@ -48,7 +48,7 @@ public final class StorageUsage {
     }
 
     /** Whether {@code bytes} more may be stored. */
-    public boolean hasRoomFor(boolean memory, long bytes) {
+    public boolean hasSpaceFor(boolean memory, long bytes) {
         long max = max(memory);
         return max < 0 || used(memory) + bytes <= max;
     }

@@ -15,7 +15,7 @@ final class StoreProblems {
     /** The same failure with a text that says what is wrong, where, and what to do; as it is if it does already. */
     static IOException explain(IOException cause, Path root) {
         if (cause instanceof DiskFullException) {
-            return trouble(
+            return problem(
                     root,
                     "the disk is full (" + cause.getMessage() + ")",
                     "free some space, a few megabytes are enough, and start again; nothing is lost",
@@ -37,7 +37,7 @@ final class StoreProblems {
                     cause);
         }
         if (cause instanceof AccessDeniedException) {
-            return trouble(
+            return problem(
                     root,
                     "no permission to use " + file,
                     "let the user " + System.getProperty("user.name")
@@ -45,16 +45,16 @@ final class StoreProblems {
                     cause);
         }
         if (reason.contains("Read-only file system")) {
-            return trouble(
+            return problem(
                     root,
                     file + " lies on a file system that can only be read",
                     "mount it writable, or choose another store_dir",
                     cause);
         }
-        return trouble(root, cause.toString(), "mend that, or choose another store_dir", cause);
+        return problem(root, cause.toString(), "mend that, or choose another store_dir", cause);
     }
 
-    private static IOException trouble(Path root, String what, String advice, IOException cause) {
+    private static IOException problem(Path root, String what, String advice, IOException cause) {
         return new IOException("JetStream cannot use its store " + root + ": " + what + ": " + advice, cause);
     }
 }

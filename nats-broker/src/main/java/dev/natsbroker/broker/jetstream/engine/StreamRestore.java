@@ -56,8 +56,8 @@ public final class StreamRestore {
     }
 
     /** Fails unless there is space for the bytes that the archive announces, before any of them is written. */
-    public CompletableFuture<Void> requireRoomFor(long bytes) {
-        return run(stream -> RestoreChecks.requireRoomFor(stream, bytes));
+    public CompletableFuture<Void> requireSpaceFor(long bytes) {
+        return run(stream -> RestoreChecks.requireSpaceFor(stream, bytes));
     }
 
     /** Does something with the stream on its lane, after what was begun before; completes when it is done. */

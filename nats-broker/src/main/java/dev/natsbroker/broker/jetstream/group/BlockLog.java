@@ -49,7 +49,7 @@ final class BlockLog implements SharedLog, LogWindow {
     /** For so long after a stream has written, the others leave room for its next message. */
     private static final Duration SHARED_TIME = Duration.ofSeconds(10);
 
-    private final ClusterClock pace;
+    private final ClusterClock clusterClock;
     private final Executor lane;
     private final Listener listener;
     private final CommitTimes times;
@@ -68,8 +68,8 @@ final class BlockLog implements SharedLog, LogWindow {
     private volatile boolean isFull;
     private volatile boolean hasFailed;
 
-    BlockLog(ClusterClock pace, Executor lane, long position, CommitTimes times, Listener listener) {
-        this.pace = pace;
+    BlockLog(ClusterClock clusterClock, Executor lane, long position, CommitTimes times, Listener listener) {
+        this.clusterClock = clusterClock;
         this.lane = lane;
         this.position = position;
         this.durable = position;
@@ -90,7 +90,7 @@ final class BlockLog implements SharedLog, LogWindow {
     /** Takes entries during a term; null ends that. */
     void lead(@Nullable LeaderTerm present) {
         term = present;
-        leaseEndNanos = pace.nanoTime();
+        leaseEndNanos = clusterClock.nanoTime();
     }
 
     /** Takes nothing more, and never proposes what was gathered. Thread-safe. */
@@ -135,7 +135,7 @@ final class BlockLog implements SharedLog, LogWindow {
             propose();
         } else if (!awaited && !isDelaying) {
             isDelaying = true;
-            pace.after(UNAWAITED_DELAY, lane, () -> {
+            clusterClock.after(UNAWAITED_DELAY, lane, () -> {
                 isDelaying = false;
                 isOverdue = true;
             });
@@ -149,7 +149,7 @@ final class BlockLog implements SharedLog, LogWindow {
             return;
         }
         long end = position;
-        long begun = pace.nanoTime();
+        long begun = clusterClock.nanoTime();
         byte[] block = Arrays.copyOf(gathered.putLong(0, end - bytes).array(), gathered.position());
         gathered = gathered.capacity() > KEPT_BUFFER_BYTES_MAX
                 ? emptyBlock(BUFFER_BYTES)
@@ -193,7 +193,7 @@ final class BlockLog implements SharedLog, LogWindow {
      * a pause has held up extends nothing.
      */
     private void renewLease(long proposedAt, LeaderTerm proposer) {
-        long took = pace.nanoTime() - proposedAt;
+        long took = clusterClock.nanoTime() - proposedAt;
         long usual = Math.min(took, lastCommitNanos);
         long wanted = Math.max(LEASE.toNanos(), usual + usual / 4);
         leaseEndNanos = proposedAt + Math.min(wanted, took + proposer.lease().toNanos());
@@ -203,7 +203,7 @@ final class BlockLog implements SharedLog, LogWindow {
 
     @Override
     public boolean claimLease() {
-        if (pace.nanoTime() - leaseEndNanos < 0) {
+        if (clusterClock.nanoTime() - leaseEndNanos < 0) {
             return true;
         }
         if (!hasFailed && gathered.position() == Block.HEADER_BYTES) {

@@ -95,7 +95,8 @@ public final class FollowerReads {
     public CompletableFuture<Void> review(Mode wanted) {
         return lane.ask(() -> {
                     mode = wanted;
-                    members.values().forEach(mode == Mode.OFF ? DirectGetSubscriber::leave : DirectGetSubscriber::review);
+                    members.values()
+                            .forEach(mode == Mode.OFF ? DirectGetSubscriber::leave : DirectGetSubscriber::review);
                     members.values().removeIf(DirectGetSubscriber::isGone);
                     GroupStores loaded = stores.get();
                     if (mode != Mode.OFF && loaded != null) {

@@ -86,7 +86,7 @@ final class GroupStores implements BlockLog.Listener {
         this.lane = lane;
         this.replica = replica;
         this.fence = note.fence();
-        this.log = new BlockLog(context.pace(), lane, note.position(), times, this);
+        this.log = new BlockLog(context.clusterClock(), lane, note.position(), times, this);
         this.attached = hosting.attach(lane, log, log);
         this.folders = new StoreFolders(hosting.fileContext(log), directory);
         this.host = host;
@@ -348,7 +348,7 @@ final class GroupStores implements BlockLog.Listener {
                 stores.stream()
                         .collect(Collectors.toMap(
                                 FileStreamStore::assetId,
-                                store -> store.stocktaking().take())),
+                                store -> store.inventoryCheck().take())),
                 Map.of());
         return new ReplicaState.Capture(
                 members.keySet().stream().map(String::valueOf).toList(),

@@ -62,7 +62,7 @@ final class ReadBarrier {
     private record Confirmed(long position, long atNanos, List<Wait> waits) {}
 
     private final ReplicaContext context;
-    private final ClusterClock pace;
+    private final ClusterClock clusterClock;
     private final Executor lane;
     private final Replica replica;
     private final Call<ReadIndex.Question, ReadIndex> call;
@@ -81,7 +81,7 @@ final class ReadBarrier {
             Call<ReadIndex.Question, ReadIndex> call,
             LongSupplier applied) {
         this.context = context;
-        this.pace = context.pace();
+        this.clusterClock = context.clusterClock();
         this.lane = lane;
         this.replica = replica;
         this.call = call;
@@ -90,7 +90,7 @@ final class ReadBarrier {
 
     /** Has {@code reader} told in a later task of the lane. */
     void await(Waiting reader, long ticket) {
-        unasked.add(new Wait(reader, ticket, pace.nanoTime()));
+        unasked.add(new Wait(reader, ticket, clusterClock.nanoTime()));
         if (asked == null && !willAsk) {
             willAsk = true;
             lane.execute(this::ask); // after the requests that have come together with this one
@@ -111,7 +111,7 @@ final class ReadBarrier {
         ReadIndex.Question question =
                 new ReadIndex.Question(context.self(), applied.getAsLong(), List.copyOf(places.keySet()));
         CompletableFuture<ReadIndex> answer = context.calls().askUntilCancelled(leader, call, question, lane);
-        asked = new Asked(leader, pace.nanoTime(), answer, waits);
+        asked = new Asked(leader, clusterClock.nanoTime(), answer, waits);
         answer.whenComplete((index, failure) -> {
             asked = null;
             if (failure == null && index.verdicts().size() == places.size()) {
@@ -137,7 +137,7 @@ final class ReadBarrier {
                 case LATER -> undecided.add(wait);
             }
         }
-        confirmed.add(new Confirmed(index.position(), pace.nanoTime(), granted));
+        confirmed.add(new Confirmed(index.position(), clusterClock.nanoTime(), granted));
         askAgain(undecided);
         if (hasNewReaders) {
             ask();
@@ -158,7 +158,7 @@ final class ReadBarrier {
     }
 
     private boolean isOverdue(Wait wait) {
-        return pace.hasPassed(WAIT_MAX, wait.sinceNanos);
+        return clusterClock.hasPassed(WAIT_MAX, wait.sinceNanos);
     }
 
     /** Lets those pass for whom the replica has applied enough. */
@@ -171,7 +171,7 @@ final class ReadBarrier {
     private void keepTicking() {
         if (!isTicking && (asked != null || !unasked.isEmpty() || !confirmed.isEmpty())) {
             isTicking = true;
-            pace.after(TICK, lane, this::tick);
+            clusterClock.after(TICK, lane, this::tick);
         }
     }
 
@@ -179,7 +179,7 @@ final class ReadBarrier {
         isTicking = false;
         keepTicking();
         release();
-        while (!confirmed.isEmpty() && pace.hasPassed(LAG_MAX, confirmed.element().atNanos)) {
+        while (!confirmed.isEmpty() && clusterClock.hasPassed(LAG_MAX, confirmed.element().atNanos)) {
             confirmed.remove().waits.forEach(Wait::fail);
         }
         if (asked != null && isInVain(asked)) {
@@ -192,7 +192,7 @@ final class ReadBarrier {
     }
 
     private boolean isInVain(Asked question) {
-        return pace.hasPassed(SILENCE_MAX, question.atNanos)
+        return clusterClock.hasPassed(SILENCE_MAX, question.atNanos)
                 || isOverdue(question.waits.get(0))
                 || !question.leader.equals(leader());
     }

@@ -79,7 +79,10 @@ final class RepairPages {
     /** Fails only if not even the first page comes. */
     CompletableFuture<Batch> fetch(String server, Question first) {
         return fetch(
-                server, first, new Batch(new ArrayList<>(), 0), context.pace().nanoTime());
+                server,
+                first,
+                new Batch(new ArrayList<>(), 0),
+                context.clusterClock().nanoTime());
     }
 
     private CompletableFuture<Batch> fetch(String server, Question question, Batch before, long begin) {
@@ -90,7 +93,7 @@ final class RepairPages {
             if (question.request.part() != RepairPart.MESSAGES
                     || page.end() == question.request.to()
                     || batch.bytes >= BATCH_BYTES
-                    || context.pace().hasPassed(BATCH_TIME, begin)) {
+                    || context.clusterClock().hasPassed(BATCH_TIME, begin)) {
                 return CompletableFuture.completedFuture(batch);
             }
             RepairRequest rest = question.request.after(page, bytesMax(server));
@@ -101,9 +104,9 @@ final class RepairPages {
 
     private CompletableFuture<byte[]> ask(String server, Question question) {
         PageSize size = sizeFor(server);
-        long begin = context.pace().nanoTime();
+        long begin = context.clusterClock().nanoTime();
         return context.calls().ask(server, call, question, lane, size.timeout()).whenComplete((answer, failure) -> {
-            long nanos = context.pace().nanoTime() - begin;
+            long nanos = context.clusterClock().nanoTime() - begin;
             if (failure == null) {
                 size.answered(answer.length, nanos);
             } else {

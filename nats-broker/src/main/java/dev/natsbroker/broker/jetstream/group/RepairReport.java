@@ -34,7 +34,7 @@ final class RepairReport {
     RepairReport(ReplicaContext context, String group) {
         this.context = context;
         this.subject = Replica.logPrefix(group);
-        this.loadedAt = context.pace().nanoTime();
+        this.loadedAt = context.clusterClock().nanoTime();
     }
 
     /** Why a store is not complete, or null. Any thread may ask. */
@@ -64,25 +64,25 @@ final class RepairReport {
     /** A store lacks something, and has just got so many bytes. */
     void progress(GroupStores.Member member, long bytes) {
         if (problems.isEmpty()) {
-            reportedAt = context.pace().nanoTime();
+            reportedAt = context.clusterClock().nanoTime();
         }
         fetchedBytes += bytes;
         if (bytes > 0) {
             obstacles.remove(member.number());
         }
-        String obstacle = obstacles.get(member.number());
+        String denial = obstacles.get(member.number());
         problems.put(
                 member.number(),
                 "the replica lacks " + member.store().repair().describe()
-                        + (obstacle == null ? ", and is catching up" : ", and waits for " + obstacle));
+                        + (denial == null ? ", and is catching up" : ", and waits for " + denial));
     }
 
-    void waits(GroupStores.Member member, String obstacle) {
-        if (!obstacle.equals(obstacles.put(member.number(), obstacle))) {
+    void waits(GroupStores.Member member, String denial) {
+        if (!denial.equals(obstacles.put(member.number(), denial))) {
             untold.add(member.number());
         }
         progress(member, 0);
-        if (context.pace().hasPassed(QUIET_AT_START, loadedAt)
+        if (context.clusterClock().hasPassed(QUIET_AT_START, loadedAt)
                 && untold.remove(member.number())
                 && warnings++ < WARNINGS_MAX) {
             context.log().warn(nameOf(member) + problems.get(member.number()));
@@ -109,9 +109,9 @@ final class RepairReport {
     /** Logs the progress from time to time. */
     void tick(LongSupplier missingMessages) {
         if (!problems.isEmpty()
-                && context.pace().hasPassed(INTERVAL, reportedAt)
+                && context.clusterClock().hasPassed(INTERVAL, reportedAt)
                 && obstacles.size() < problems.size()) {
-            reportedAt = context.pace().nanoTime();
+            reportedAt = context.clusterClock().nanoTime();
             warnings = 0;
             context.log()
                     .info(subject + "is catching up: it has fetched " + kibibytes() + ", and " + problems.size()

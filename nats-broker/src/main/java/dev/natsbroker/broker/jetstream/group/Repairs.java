@@ -61,7 +61,7 @@ final class Repairs {
         this.host = host;
         this.stores = stores;
         this.group = replica.group();
-        this.attempts = new Retries(context.pace(), lane);
+        this.attempts = new Retries(context.clusterClock(), lane);
         this.pages = new RepairPages(context, lane, group);
         this.report = new RepairReport(context, group);
     }
@@ -111,13 +111,13 @@ final class Repairs {
 
     /** Complete replicas first, and of these the followers: the leader has enough to do. */
     private void beginRound(GroupStores.Member member) {
-        LivePeers roster = context.roster();
+        LivePeers livePeers = context.livePeers();
         String leader = replica.status().log().leader();
         List<String> servers = host.servers().stream()
                 .filter(server ->
-                        !server.equals(context.self()) && (roster.isOnline(server) || !host.isRemoved(server)))
+                        !server.equals(context.self()) && (livePeers.isOnline(server) || !host.isRemoved(server)))
                 .sorted(Comparator.comparing((String server) ->
-                                roster.progressOf(server, group).incomplete().containsKey(member.number()))
+                                livePeers.progressOf(server, group).incomplete().containsKey(member.number()))
                         .thenComparing(server -> server.equals(leader))
                         .thenComparing(server -> server))
                 .toList();
@@ -174,9 +174,9 @@ final class Repairs {
     }
 
     private CompletableFuture<Void> ask(String server, Turn turn) {
-        if (!context.roster().isOnline(server)) {
+        if (!context.livePeers().isOnline(server)) {
             turn.round.skip("is offline: start it, or remove it from the cluster if it is gone for good");
-        } else if (context.roster().copiesFilesOnly(server)) {
+        } else if (context.livePeers().copiesFilesOnly(server)) {
             turn.round.skip("runs an older version: upgrade it");
         } else {
             RepairRequest request = turn.round.request(pages.bytesMax(server));
@@ -248,7 +248,7 @@ final class Repairs {
             if (!turn.round.hasChanged()) {
                 report.waits(turn.member, awaited);
             }
-            context.pace().after(RETRY, lane, () -> beginRound(turn.member));
+            context.clusterClock().after(RETRY, lane, () -> beginRound(turn.member));
         }
     }
 

@@ -155,7 +155,7 @@ public final class StreamGroup implements ReplicaState {
                     new GroupStores(context, hosting, lane, replica, host, directory, note, times, arriving::contains);
             stores = loading;
             return loading.open(note, scrubs).thenRun(() -> {
-                Retries attempts = new Retries(context.pace(), lane);
+                Retries attempts = new Retries(context.clusterClock(), lane);
                 context.calls().answer(repairPage, lane, question -> RepairPages.answer(loading, attempts, question));
                 tidy(loading);
             });
@@ -164,7 +164,7 @@ public final class StreamGroup implements ReplicaState {
 
     private void tidy(GroupStores loaded) {
         if (stores == loaded) {
-            context.pace().after(TIDY_INTERVAL, lane, () -> tidy(loaded));
+            context.clusterClock().after(TIDY_INTERVAL, lane, () -> tidy(loaded));
             loaded.tidy(hosting.setup().clock().epochNanos());
         }
     }
@@ -201,7 +201,9 @@ public final class StreamGroup implements ReplicaState {
         long complete = host.servers().stream()
                 .mapToLong(server -> server.equals(context.self())
                         ? replica.completeAt()
-                        : context.roster().progressOf(server, replica.group()).completeAt())
+                        : context.livePeers()
+                                .progressOf(server, replica.group())
+                                .completeAt())
                 .filter(at -> at >= index)
                 .count();
         return complete > host.servers().size() / 2;

@@ -47,7 +47,8 @@ public record JetStreamAccountLimits(
     static final JsonType<JetStreamAccountLimits> JSON = JsonType.object(FIELDS);
 
     /** No limits. */
-    public static final JetStreamAccountLimits UNLIMITED = new JetStreamAccountLimits(-1, -1, -1, -1, -1, -1, -1, false);
+    public static final JetStreamAccountLimits UNLIMITED =
+            new JetStreamAccountLimits(-1, -1, -1, -1, -1, -1, -1, false);
 
     @Override
     public void writeTo(JsonGenerator json) {

@@ -38,11 +38,11 @@ final class Checkpointer {
     private boolean convertedOnTheWay;
 
     /** Noted by the sync thread, for the end of the checkpoint. */
-    private volatile boolean foundNoRoom;
+    private volatile boolean foundNoSpace;
     /** Whether the disk was full when it began. */
     private boolean oneByOne;
     /** Whether it frees space. */
-    private boolean freesRoom;
+    private boolean freesSpace;
     /** Whether assets were left out, so that the journal is needed for them. */
     private boolean leavesOut;
 
@@ -141,7 +141,7 @@ final class Checkpointer {
         target = position;
         works = new ArrayList<>();
         nextWork = 0;
-        foundNoRoom = false;
+        foundNoSpace = false;
         try {
             captureAll(journal.isFull());
             return true;
@@ -158,9 +158,9 @@ final class Checkpointer {
         List<JournaledAsset> dirty =
                 assets.stream().filter(JournaledAsset::isDirty).toList();
         List<JournaledAsset> freeing =
-                dirty.stream().filter(asset -> full && asset.freesRoom()).toList();
-        freesRoom = !freeing.isEmpty();
-        leavesOut = freesRoom && freeing.size() < dirty.size() && !leavesOut && !journal.isClosing();
+                dirty.stream().filter(asset -> full && asset.freesSpace()).toList();
+        freesSpace = !freeing.isEmpty();
+        leavesOut = freesSpace && freeing.size() < dirty.size() && !leavesOut && !journal.isClosing();
         freeing.forEach(this::capture);
         if (!leavesOut) {
             dirty.stream().filter(asset -> !freeing.contains(asset)).forEach(this::capture);
@@ -177,8 +177,8 @@ final class Checkpointer {
     }
 
     /** Whether the last checkpoint would have freed space if there had been some for it. */
-    boolean lackedRoomToFree() {
-        return foundNoRoom && (freesRoom || journal.hasOlderFiles());
+    boolean lackedSpaceToFree() {
+        return foundNoSpace && (freesSpace || journal.hasOlderFiles());
     }
 
     /** Whether there is anything that a checkpoint would write. */
@@ -193,7 +193,7 @@ final class Checkpointer {
         }
         if (position < target) {
             // The force that just ended had begun before the checkpoint, or lacked space: that is tried again later.
-            if (!journal.lacksRoom()) {
+            if (!journal.lacksSpace()) {
                 journal.requestForce();
             }
             return;
@@ -215,14 +215,14 @@ final class Checkpointer {
             if (nextWork < works.size()) {
                 writeNext();
                 journal.sync().executeLater(this::step);
-            } else if (foundNoRoom || leavesOut) {
+            } else if (foundNoSpace || leavesOut) {
                 journal.lane().execute(this::postponed);
             } else {
                 CheckpointMarker.write(disk, directory, target);
                 journal.lane().execute(this::succeeded);
             }
         } catch (DiskFullException e) {
-            foundNoRoom = true;
+            foundNoSpace = true;
             journal.lane().execute(this::postponed);
         } catch (Throwable e) {
             journal.failFromSync("checkpoint", e);
@@ -251,7 +251,7 @@ final class Checkpointer {
             work.write();
             work.written = true;
         } catch (DiskFullException e) {
-            foundNoRoom = true;
+            foundNoSpace = true;
         }
     }
 

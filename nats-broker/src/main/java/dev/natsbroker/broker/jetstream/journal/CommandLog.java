@@ -24,7 +24,7 @@ public interface CommandLog {
     }
 
     /** Notifies the log that the stores beside it have no space, so that it releases what it can. */
-    default void lackRoom() {}
+    default void lackSpace() {}
 
     /** Whether every {@link #append} fails from now on. */
     default boolean hasFailed() {

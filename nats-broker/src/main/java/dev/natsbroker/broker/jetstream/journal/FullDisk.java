@@ -15,7 +15,7 @@ final class FullDisk {
     private final Checkpointer checkpointer;
     private final LogListener listener;
     private boolean roomless;
-    private boolean storesLackRoom;
+    private boolean storesLackSpace;
     private boolean retrySet;
     private boolean hurried;
     private boolean told;
@@ -41,7 +41,7 @@ final class FullDisk {
 
     /** Whether there is no space at the moment. */
     boolean lasts() {
-        return roomless || storesLackRoom || zeroAhead.isRefused() || reserve.isMissing();
+        return roomless || storesLackSpace || zeroAhead.isRefused() || reserve.isMissing();
     }
 
     /** Whether what was gathered waits for a checkpoint in its place. */
@@ -57,8 +57,8 @@ final class FullDisk {
     }
 
     /** The streams' files found no space. */
-    void storesLackRoom() {
-        storesLackRoom = true;
+    void storesLackSpace() {
+        storesLackSpace = true;
         tell();
     }
 
@@ -66,7 +66,7 @@ final class FullDisk {
      * The journal itself found no space: what was gathered waits, and nothing could overtake it, not even a purge. So a checkpoint takes
      * its place, which needs little space: most of what waits stands in the streams' files already.
      */
-    void journalLacksRoom() {
+    void journalLacksSpace() {
         roomless = true;
         zeroAhead.pause();
         tell();
@@ -78,7 +78,7 @@ final class FullDisk {
 
     private void wantStandIn() {
         standInDue = true;
-        if (!giveRoom(this::standIn)) {
+        if (!giveSpace(this::standIn)) {
             journal.lane().execute(this::standIn); // later: the lane may be in the middle of a change
         }
     }
@@ -91,7 +91,7 @@ final class FullDisk {
     }
 
     /** Everything that was appended has its place, or is about to be written there. */
-    void journalHasRoom() {
+    void journalHasSpace() {
         roomless = false;
         if (lasts()) {
             lookAgainLater();
@@ -133,7 +133,7 @@ final class FullDisk {
         } else if (checkpointer.isWanted()) {
             journal.checkpoint();
         } else {
-            storesLackRoom = false;
+            storesLackSpace = false;
             takeBackReserve();
         }
     }
@@ -154,15 +154,15 @@ final class FullDisk {
             }
             lookAgainLater();
         } else if (success) {
-            storesLackRoom = false;
+            storesLackSpace = false;
             takeBackReserve();
-        } else if (checkpointer.lackedRoomToFree()) {
-            giveRoom(journal::checkpoint);
+        } else if (checkpointer.lackedSpaceToFree()) {
+            giveSpace(journal::checkpoint);
         }
     }
 
     /** Deletes what is kept for the case that there is no space; {@code then} runs when there is more. Returns whether there was anything. */
-    private boolean giveRoom(Runnable then) {
+    private boolean giveSpace(Runnable then) {
         recycler.dropSurplus();
         boolean gives = !journal.hasFailed() && reserve.announceGivingUp();
         if (gives) {

@@ -4,13 +4,13 @@ package dev.natsbroker.broker.jetstream.journal;
 final class FullDiskCheckpoint {
     private final JournalCore journal;
     private final GroupCommit group;
-    private final PendingBlock gathering;
+    private final PendingBlock pendingBlock;
     private final Checkpointer checkpointer;
 
-    FullDiskCheckpoint(JournalCore journal, GroupCommit group, PendingBlock gathering, Checkpointer checkpointer) {
+    FullDiskCheckpoint(JournalCore journal, GroupCommit group, PendingBlock pendingBlock, Checkpointer checkpointer) {
         this.journal = journal;
         this.group = group;
-        this.gathering = gathering;
+        this.pendingBlock = pendingBlock;
         this.checkpointer = checkpointer;
     }
 
@@ -19,7 +19,7 @@ final class FullDiskCheckpoint {
         if (!group.isRunning() && !journal.hasFailed()) {
             if (!checkpointer.isRunning()) {
                 checkpointer.logAll();
-                gathering.cut();
+                pendingBlock.cut();
             }
             checkpointer.standIn(journal.position());
         }
@@ -28,12 +28,12 @@ final class FullDiskCheckpoint {
 
     /** It holds everything up to {@code position}. */
     void succeeded(long position) {
-        gathering.dropCut();
+        pendingBlock.dropCut();
         group.coveredUpTo(position);
     }
 
     /** It found no space either; returns whether so much may wait in memory. */
     boolean failed() {
-        return gathering.rejoin();
+        return pendingBlock.rejoin();
     }
 }

@@ -28,7 +28,7 @@ final class GroupCommit {
     private long target;
     private long forced;
     private boolean running;
-    private boolean lacksRoom;
+    private boolean lacksSpace;
     private int spareBytes;
     private boolean timerSet;
     private long syncs;
@@ -79,8 +79,8 @@ final class GroupCommit {
     }
 
     /** Whether the last force has found no space for all blocks; the next one tries the others again. */
-    boolean lacksRoom() {
-        return lacksRoom;
+    boolean lacksSpace() {
+        return lacksSpace;
     }
 
     /** A block up to {@code position} was written to {@code file}. */
@@ -188,7 +188,7 @@ final class GroupCommit {
             covered++;
         }
         reuse(waiting.subList(0, covered));
-        lacksRoom = !waiting.isEmpty();
+        lacksSpace = !waiting.isEmpty();
         touched.removeIf(file -> file.untouchIfNeedless(position)); // it is about to be deleted, or to be used again
         placed = Math.max(placed, position);
         forced = Math.max(forced, position);
@@ -196,11 +196,11 @@ final class GroupCommit {
 
     private void forceDone() {
         running = false;
-        lacksRoom = blocksWritten < writing.size();
+        lacksSpace = blocksWritten < writing.size();
         reuse(writing.subList(0, blocksWritten));
         waiting.addAll(0, writing);
         writing.clear();
-        if (lacksRoom) {
+        if (lacksSpace) {
             forcing.forEach(this::touch);
         }
         forcing.clear();
@@ -212,8 +212,8 @@ final class GroupCommit {
         }
         forced = Math.max(forced, reached);
         journal.onForced(forced);
-        if (lacksRoom) {
-            journal.foundNoRoom();
+        if (lacksSpace) {
+            journal.foundNoSpace();
         }
     }
 

@@ -34,7 +34,7 @@ public final class Journal implements SharedLog {
     private final Setup setup;
     private final JournalOptions options;
     private final JournalFiles files;
-    private final PendingBlock gathering;
+    private final PendingBlock pendingBlock;
     private final GroupCommit group;
     private final Checkpointer checkpointer;
     private final FileRecycler recycler;
@@ -58,9 +58,9 @@ public final class Journal implements SharedLog {
         this.group = new GroupCommit(core, start);
         this.checkpointer = new Checkpointer(core, disk, directory, start);
         Preallocation zeroAhead = new Preallocation(core);
-        this.gathering = new PendingBlock(files, group, zeroAhead);
+        this.pendingBlock = new PendingBlock(files, group, zeroAhead);
         this.recycler = new FileRecycler(core, files);
-        this.standIn = new FullDiskCheckpoint(core, group, gathering, checkpointer);
+        this.standIn = new FullDiskCheckpoint(core, group, pendingBlock, checkpointer);
         this.fullDisk = new FullDisk(core, setup.reserve, zeroAhead, recycler, checkpointer, setup.listener);
         this.closing = new JournalClosing(core, group, checkpointer, recycler, files);
         this.position = start;
@@ -129,15 +129,15 @@ public final class Journal implements SharedLog {
         if (failure != null) {
             throw new JournalFailedException("The journal in " + directory + " has failed", failure);
         }
-        if (!gathering.fits(length)) {
-            makeRoom(length);
+        if (!pendingBlock.fits(length)) {
+            ensureCapacity(length);
         }
-        gathering.add(asset, type, bytes, offset, length);
+        pendingBlock.add(asset, type, bytes, offset, length);
         position += BlockFormat.ENTRY_HEADER_BYTES + length;
         return position;
     }
 
-    private void makeRoom(int length) {
+    private void ensureCapacity(int length) {
         if (length > BlockFormat.ENTRY_BYTES_MAX) {
             throw new IllegalArgumentException("An entry of " + length
                     + " bytes does not fit into the journal: at most " + BlockFormat.ENTRY_BYTES_MAX);
@@ -147,11 +147,11 @@ public final class Journal implements SharedLog {
                 placeGathered(isLazy());
             }
         } catch (DiskFullException e) {
-            fullDisk.journalLacksRoom();
+            fullDisk.journalLacksSpace();
         } catch (IOException e) {
             throw failed("write", e);
         }
-        if (!gathering.fits(length) && !gathering.growFor(length)) {
+        if (!pendingBlock.fits(length) && !pendingBlock.growFor(length)) {
             throw failed("write", new IOException("Too much data waits for space on the device"));
         }
     }
@@ -196,7 +196,7 @@ public final class Journal implements SharedLog {
         }
         if (isLazy()) {
             tryToPlace(true);
-            noteRoom();
+            noteSpace();
             requestLater(options.syncPolicy().interval());
             becomeDurable(group.placed());
         } else {
@@ -209,7 +209,7 @@ public final class Journal implements SharedLog {
             }
             forceTheRest();
         }
-        if (checkpointDue && gathering.isEmpty() && failure == null) {
+        if (checkpointDue && pendingBlock.isEmpty() && failure == null) {
             beginCheckpoint();
         }
     }
@@ -217,7 +217,7 @@ public final class Journal implements SharedLog {
     /** A checkpoint holds nothing that the journal does not: what is not logged yet is logged and placed first. */
     private void beginCheckpoint() {
         checkpointer.logAll();
-        if (!gathering.isEmpty()) {
+        if (!pendingBlock.isEmpty()) {
             commit();
         } else {
             checkpointDue = false;
@@ -243,14 +243,14 @@ public final class Journal implements SharedLog {
         if (group.forced() < awaitedPosition || group.hasWaiting()) {
             forceNow();
         } else {
-            noteRoom();
+            noteSpace();
             requestLater(UNAWAITED_SYNC_DELAY);
         }
     }
 
     private void forceNow() {
         tryToPlace(isLazy());
-        noteRoom();
+        noteSpace();
         group.request();
     }
 
@@ -260,9 +260,9 @@ public final class Journal implements SharedLog {
         }
     }
 
-    private void noteRoom() {
-        if (gathering.isEmpty() && !group.lacksRoom() && failure == null) {
-            fullDisk.journalHasRoom();
+    private void noteSpace() {
+        if (pendingBlock.isEmpty() && !group.lacksSpace() && failure == null) {
+            fullDisk.journalHasSpace();
         }
     }
 
@@ -273,7 +273,7 @@ public final class Journal implements SharedLog {
         try {
             placeGathered(now);
         } catch (DiskFullException e) {
-            fullDisk.journalLacksRoom();
+            fullDisk.journalLacksSpace();
         } catch (IOException e) {
             fail("write", e);
         }
@@ -283,18 +283,18 @@ public final class Journal implements SharedLog {
     private void placeGathered(boolean now) throws IOException {
         try {
             if (now) {
-                gathering.write(position);
+                pendingBlock.write(position);
             } else {
-                gathering.passOn(position);
+                pendingBlock.passOn(position);
             }
         } finally {
-            checkpointDue |= gathering.hasFilledAFile();
+            checkpointDue |= pendingBlock.hasFilledAFile();
         }
     }
 
     @Override
-    public void lackRoom() {
-        fullDisk.storesLackRoom();
+    public void lackSpace() {
+        fullDisk.storesLackSpace();
     }
 
     /** Whether the disk is full, so that the caller should refuse what it can. */
@@ -389,7 +389,7 @@ public final class Journal implements SharedLog {
 
         @Override
         public void stepEnded() {
-            if (!gathering.isEmpty()) {
+            if (!pendingBlock.isEmpty()) {
                 Journal.this.commit(); // it may have waited for the spare
             }
             closing.goOn();
@@ -444,8 +444,8 @@ public final class Journal implements SharedLog {
         public void covered(long to, boolean all) {
             if (all) {
                 standIn.succeeded(to);
-                if (!group.lacksRoom()) {
-                    fullDisk.journalHasRoom();
+                if (!group.lacksSpace()) {
+                    fullDisk.journalHasSpace();
                 }
                 becomeDurable(to);
             } else if (!standIn.failed()) {
@@ -454,13 +454,13 @@ public final class Journal implements SharedLog {
         }
 
         @Override
-        public boolean lacksRoom() {
-            return group.lacksRoom();
+        public boolean lacksSpace() {
+            return group.lacksSpace();
         }
 
         @Override
-        public void foundNoRoom() {
-            fullDisk.journalLacksRoom();
+        public void foundNoSpace() {
+            fullDisk.journalLacksSpace();
             closing.goOn();
         }
 

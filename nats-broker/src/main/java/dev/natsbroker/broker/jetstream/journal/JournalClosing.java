@@ -19,7 +19,11 @@ final class JournalClosing {
     private boolean over;
 
     JournalClosing(
-            JournalCore journal, GroupCommit group, Checkpointer checkpointer, FileRecycler recycler, JournalFiles files) {
+            JournalCore journal,
+            GroupCommit group,
+            Checkpointer checkpointer,
+            FileRecycler recycler,
+            JournalFiles files) {
         this.journal = journal;
         this.group = group;
         this.checkpointer = checkpointer;
@@ -76,7 +80,7 @@ final class JournalClosing {
     }
 
     private boolean isBusy() {
-        boolean checkpointGoesOn = checkpointer.isRunning() && !(checkpointer.awaitsForce() && group.lacksRoom());
+        boolean checkpointGoesOn = checkpointer.isRunning() && !(checkpointer.awaitsForce() && group.lacksSpace());
         return group.isRunning() || checkpointGoesOn || recycler.isRunning();
     }
 

@@ -35,10 +35,10 @@ interface JournalCore {
     void requestForce();
 
     /** Whether the last force found no space for all that it had to write. */
-    boolean lacksRoom();
+    boolean lacksSpace();
 
     /** A force has found no space for what it had to write. */
-    void foundNoRoom();
+    void foundNoSpace();
 
     /** The position after the last entry. */
     long position();

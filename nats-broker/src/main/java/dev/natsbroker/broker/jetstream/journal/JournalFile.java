@@ -120,7 +120,7 @@ final class JournalFile {
      *
      * @param through whether it will be written past the page cache
      */
-    boolean makeRoom(long blockBytes, boolean through) {
+    boolean ensureCapacity(long blockBytes, boolean through) {
         offset = alignUp(offset, through);
         // Zeros are on their way there at this moment and would wipe the block out.
         // The gap costs nothing but space: the reader goes by positions.

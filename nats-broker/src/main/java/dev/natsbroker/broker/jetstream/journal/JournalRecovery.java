@@ -38,7 +38,7 @@ public final class JournalRecovery implements LogRecovery {
     private static final long START_STEP = 1L << 40;
 
     /** With less left on the device, spare files are not worth their space. */
-    private static final long LITTLE_ROOM = 16 << 20;
+    private static final long LITTLE_SPACE = 16 << 20;
 
     private final Disk disk;
     private final Path directory;
@@ -187,7 +187,7 @@ public final class JournalRecovery implements LogRecovery {
      */
     @Override
     public void finish(Iterable<? extends JournaledAsset> assets, int laneCount, Executor helpers) throws IOException {
-        if (disk.usableBytes(directory) < LITTLE_ROOM) {
+        if (disk.usableBytes(directory) < LITTLE_SPACE) {
             for (LaneRecovery lane : lanes) {
                 lane.deleteSpares();
             }

@@ -15,7 +15,7 @@ public interface JournaledAsset {
     boolean isDirty();
 
     /** Whether a checkpoint would release files: on a full disk such assets come first. */
-    default boolean freesRoom() {
+    default boolean freesSpace() {
         return false;
     }
 

@@ -123,12 +123,12 @@ final class PendingBlock {
 
     private JournalFile fileFor(int bytes, boolean through) throws IOException {
         JournalFile current = files.current();
-        if (current != null && current.makeRoom(bytes, through)) {
+        if (current != null && current.ensureCapacity(bytes, through)) {
             return current;
         }
         fileFull |= current != null;
         JournalFile next = files.next(bytes);
-        next.makeRoom(bytes, through);
+        next.ensureCapacity(bytes, through);
         return next;
     }
 

@@ -22,15 +22,15 @@ public record Assignment(long copy, long group, List<String> servers) {
     }
 
     /** Whether none of its servers is heard. */
-    public boolean isOfflineIn(LivePeers roster) {
-        return servers.stream().noneMatch(roster::isOnline);
+    public boolean isOfflineIn(LivePeers livePeers) {
+        return servers.stream().noneMatch(livePeers::isOnline);
     }
 
     /** The server that serves it as far as is known, or null. */
-    public @Nullable String leaderIn(LivePeers roster) {
+    public @Nullable String leaderIn(LivePeers livePeers) {
         if (isReplicated()) {
-            return roster.leaderOf(group);
+            return livePeers.leaderOf(group);
         }
-        return roster.isOnline(servers.get(0)) ? servers.get(0) : null;
+        return livePeers.isOnline(servers.get(0)) ? servers.get(0) : null;
     }
 }

@@ -71,8 +71,8 @@ public final class Catalog {
     }
 
     /** The name of the cluster that a site lies in. */
-    public String clusterOf(Assignment site) {
-        ServerRecord first = servers.get(site.servers().get(0));
+    public String clusterOf(Assignment assignment) {
+        ServerRecord first = servers.get(assignment.servers().get(0));
         return first == null ? "" : first.profile().cluster();
     }
 

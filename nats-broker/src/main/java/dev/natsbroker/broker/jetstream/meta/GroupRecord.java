@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.meta;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.natsbroker.broker.jetstream.peer.Continuation;
 import java.util.Map;
 import java.util.Set;
@@ -9,23 +10,23 @@ import org.jspecify.annotations.Nullable;
  * A group in the catalog. Its servers never change: a stream that needs others moves to another group.
  *
  * @param id the revision of the catalog that has made it
- * @param founders the names of its servers, with the ids that their stores had then
+ * @param initialMembers the names of its servers, with the ids that their stores had then
  * @param firstLeader the server that leads it at first
  * @param continuation how it continues a group that has lost its majority; null if it has begun empty
  */
 public record GroupRecord(
         long id,
-        Map<String, String> founders,
+        @JsonProperty("founders") Map<String, String> initialMembers,
         String firstLeader,
         @Nullable Continuation continuation) {
 
     /** A group that begins empty. */
-    public GroupRecord(long id, Map<String, String> founders, String firstLeader) {
-        this(id, founders, firstLeader, null);
+    public GroupRecord(long id, Map<String, String> initialMembers, String firstLeader) {
+        this(id, initialMembers, firstLeader, null);
     }
 
     /** The names of its servers. */
     public Set<String> servers() {
-        return founders.keySet();
+        return initialMembers.keySet();
     }
 }

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param catalog what was decided so far
  * @param group commits decisions
- * @param roster who is online
+ * @param livePeers who is online
  * @param clock the broker's clock
  * @param uniqueTag the prefix of the tag that the servers of a stream must not share, or null
  */
 public record MetaContext(
         Catalog catalog,
         MetaGroup group,
-        LivePeers roster,
+        LivePeers livePeers,
         BrokerClock clock,
         @Nullable String uniqueTag) {
 
@@ -30,18 +30,18 @@ public record MetaContext(
         return placer(account, config, new PlacementRequest(cluster, true, List.of(), Set.of()));
     }
 
-    private StreamPlacer placer(String account, StreamConfig config, PlacementRequest wish) {
-        return new StreamPlacer(catalog, roster, uniqueTag, account, config, wish);
+    private StreamPlacer placer(String account, StreamConfig config, PlacementRequest request) {
+        return new StreamPlacer(catalog, livePeers, uniqueTag, account, config, request);
     }
 
     /** Finds another site in the stream's cluster: its messages go to another one only if somebody asks for a move. */
     StreamPlacer placerInCluster(StreamRecord stream, StreamConfig config, Set<String> avoid) {
-        return placer(stream.account(), config, wishOf(stream, clusterOf(stream), false, avoid));
+        return placer(stream.account(), config, requestOf(stream, clusterOf(stream), false, avoid));
     }
 
     /** Finds another site in any cluster, in {@code cluster} if the stream fits there. */
     StreamPlacer placerAnywhere(StreamRecord stream, StreamConfig config, String cluster, Set<String> avoid) {
-        return placer(stream.account(), config, wishOf(stream, cluster, true, avoid));
+        return placer(stream.account(), config, requestOf(stream, cluster, true, avoid));
     }
 
     /** Finds servers with these tags in the place of those to avoid; in another cluster, for all replicas, if the stream's own has none. */
@@ -49,19 +49,19 @@ public record MetaContext(
         return placer(
                 stream.account(),
                 stream.config(),
-                wishOf(stream, clusterOf(stream), true, avoid).demanding(tags));
+                requestOf(stream, clusterOf(stream), true, avoid).demanding(tags));
     }
 
     /** The cluster that a stream is in, or is moving to. */
     String clusterOf(StreamRecord stream) {
         Move move = stream.move();
-        return catalog.clusterOf(move == null ? stream.site() : move.target());
+        return catalog.clusterOf(move == null ? stream.assignment() : move.target());
     }
 
     /** As many of its servers as may stay are kept, its leader first. */
-    private PlacementRequest wishOf(StreamRecord stream, String cluster, boolean triesOthers, Set<String> avoid) {
-        String leader = stream.site().leaderIn(roster);
-        List<String> keep = stream.site().servers().stream()
+    private PlacementRequest requestOf(StreamRecord stream, String cluster, boolean triesOthers, Set<String> avoid) {
+        String leader = stream.assignment().leaderIn(livePeers);
+        List<String> keep = stream.assignment().servers().stream()
                 .sorted(Comparator.comparing(server -> !server.equals(leader)))
                 .toList();
         Set<String> avoided = new HashSet<>(avoid);

@@ -27,8 +27,8 @@ public final class MetaMaintenance {
 
     private final MetaContext meta;
     private final MoveDecisions moves;
-    private final BootstrapRecord charter;
-    private final ClusterClock pace;
+    private final BootstrapRecord bootstrapRecord;
+    private final ClusterClock clusterClock;
     private final Map<MoveDecisions.Stage, Long> frozenSince = new HashMap<>();
     private final Map<Long, Long> unusedSince = new HashMap<>();
     private CompletableFuture<?> entering = CompletableFuture.completedFuture(null);
@@ -36,11 +36,11 @@ public final class MetaMaintenance {
     private int turn;
 
     /** The upkeep of the cluster with this charter. */
-    public MetaMaintenance(MetaContext meta, BootstrapRecord charter, ClusterClock pace) {
+    public MetaMaintenance(MetaContext meta, BootstrapRecord bootstrapRecord, ClusterClock clusterClock) {
         this.meta = meta;
         this.moves = new MoveDecisions(meta);
-        this.charter = charter;
-        this.pace = pace;
+        this.bootstrapRecord = bootstrapRecord;
+        this.clusterClock = clusterClock;
     }
 
     /** Enters the servers that are new, or have changed. */
@@ -56,14 +56,14 @@ public final class MetaMaintenance {
 
     private List<ServerRecord> newServers() {
         List<ServerRecord> found = new ArrayList<>();
-        meta.roster().online().forEach((name, heartbeat) -> {
+        meta.livePeers().online().forEach((name, heartbeat) -> {
             ServerRecord known = meta.catalog().servers().get(name);
             ServerProfile profile = heartbeat.profile();
             boolean isNew = known == null
                     || (known.removed()
                             ? !known.profile().store().equals(profile.store())
                             : !known.profile().equals(profile));
-            if (isNew && (heartbeat.charter() == null || charter.equals(heartbeat.charter()))) {
+            if (isNew && (heartbeat.bootstrapRecord() == null || bootstrapRecord.equals(heartbeat.bootstrapRecord()))) {
                 found.add(new ServerRecord(name, profile, false));
             }
         });
@@ -85,7 +85,7 @@ public final class MetaMaintenance {
         if (meta.group().isLeader()) {
             List<StreamRecord> streams = meta.catalog().streams();
             moveMisplaced(streams);
-            thawStuck(streams);
+            unfreezeStuck(streams);
             endUnusedGroups();
         }
     }
@@ -98,7 +98,7 @@ public final class MetaMaintenance {
         int count = lastMove.isDone() ? Math.min(MOVES_AT_ONCE, misplaced.size()) : 0;
         for (int i = 0; i < count; i++) {
             StreamRecord stream = misplaced.get(Math.floorMod(turn++, misplaced.size()));
-            lastMove = lacksReplicas(stream) && !stream.site().isReplicated()
+            lastMove = lacksReplicas(stream) && !stream.assignment().isReplicated()
                     ? moves.placeAdopted(stream.key(), meta.clusterOf(stream))
                     : moves.withinCluster(stream.key(), Set.of());
         }
@@ -118,15 +118,15 @@ public final class MetaMaintenance {
 
     private static List<String> plannedServers(StreamRecord stream) {
         Move move = stream.move();
-        return (move == null ? stream.site() : move.target()).servers();
+        return (move == null ? stream.assignment() : move.target()).servers();
     }
 
-    private void thawStuck(List<StreamRecord> streams) {
+    private void unfreezeStuck(List<StreamRecord> streams) {
         Set<MoveDecisions.Stage> frozen = streams.stream()
                 .filter(stream -> stream.frozenAt() != 0)
                 .map(stream -> Objects.requireNonNull(MoveDecisions.Stage.of(stream)))
                 .collect(Collectors.toSet());
-        overdue(frozenSince, frozen, FROZEN_MAX).forEach(moves::thaw);
+        overdue(frozenSince, frozen, FROZEN_MAX).forEach(moves::unfreeze);
     }
 
     private void endUnusedGroups() {
@@ -149,7 +149,8 @@ public final class MetaMaintenance {
     private <T> List<T> overdue(Map<T, Long> since, Set<T> present, Duration limit) {
         since.keySet().retainAll(present);
         return present.stream()
-                .filter(each -> pace.hasPassed(limit, since.computeIfAbsent(each, first -> pace.nanoTime())))
+                .filter(each ->
+                        clusterClock.hasPassed(limit, since.computeIfAbsent(each, first -> clusterClock.nanoTime())))
                 .toList();
     }
 }

@@ -64,7 +64,7 @@ public final class MoveDecisions {
             StreamPlacer placer = placerOf.apply(stream);
             change.streams()
                     .add(
-                            placer.fits(stream.site().servers())
+                            placer.fits(stream.assignment().servers())
                                     ? stream.moving(null)
                                     : meta.moving(stream, placer, change));
         });
@@ -77,7 +77,7 @@ public final class MoveDecisions {
             StreamRecord moving =
                     meta.moving(stream, meta.placerAnywhere(stream, stream.config(), cluster, Set.of()), change);
             boolean isThere =
-                    moveOf(moving).target().servers().equals(stream.site().servers());
+                    moveOf(moving).target().servers().equals(stream.assignment().servers());
             change.streams().add(isThere ? stream.moving(null) : moving);
         });
     }
@@ -88,8 +88,8 @@ public final class MoveDecisions {
         return meta.group()
                 .decide(change -> {
                     for (StreamRecord stream : catalog.streams()) {
-                        if (stream.sites().stream()
-                                .anyMatch(site -> site.servers().contains(server))) {
+                        if (stream.assignments().stream()
+                                .anyMatch(assignment -> assignment.servers().contains(server))) {
                             List<String> servers = new ArrayList<>(stream.evacuated());
                             servers.add(server);
                             change.streams().add(stream.leaving(servers));
@@ -107,7 +107,7 @@ public final class MoveDecisions {
         Set<String> all = new HashSet<>(avoid);
         Move move = stream.move();
         if (move != null && !avoid.isEmpty()) {
-            stream.site().servers().stream()
+            stream.assignment().servers().stream()
                     .filter(server -> !move.target().servers().contains(server))
                     .forEach(all::add);
         }
@@ -123,7 +123,7 @@ public final class MoveDecisions {
     public CompletableFuture<Long> serverStarted(String server) {
         List<CompletableFuture<?>> restarts = new ArrayList<>();
         for (StreamRecord stream : catalog.streams()) {
-            if (stream.move() != null && stream.site().servers().equals(List.of(server))) {
+            if (stream.move() != null && stream.assignment().servers().equals(List.of(server))) {
                 restarts.add(meta.group().decide(change -> restart(catalog.require(stream.key()), change)));
             }
         }
@@ -133,8 +133,8 @@ public final class MoveDecisions {
 
     private static void restart(StreamRecord stream, CatalogChange change) {
         Move move = moveOf(stream);
-        Assignment empty =
-                new Assignment(change.revision(), move.target().group(), move.target().servers());
+        Assignment empty = new Assignment(
+                change.revision(), move.target().group(), move.target().servers());
         change.streams().add(stream.moving(new Move(empty, 0, move.since(), move.origin())));
     }
 
@@ -152,7 +152,7 @@ public final class MoveDecisions {
     }
 
     /** Lets a frozen stream run again where it is; the move continues, unless it is one in place. */
-    public CompletableFuture<Long> thaw(Stage stage) {
+    public CompletableFuture<Long> unfreeze(Stage stage) {
         return meta.group().decide(change -> {
             StreamRecord stream = requireAt(stage);
             change.streams()

@@ -36,7 +36,8 @@ public record RescueDecisions(MetaContext meta) {
                 change.rescues().add(new Rescue(how.earlier(), 0, change.revision() - 1, change.revision(), kept));
             }
             meta.catalog().streams().stream()
-                    .filter(stream -> stream.sites().stream().anyMatch(site -> site.group() == how.earlier()))
+                    .filter(stream ->
+                            stream.assignments().stream().anyMatch(assignment -> assignment.group() == how.earlier()))
                     .forEach(stream -> change.streams().add(continued(stream, how, next)));
         });
     }
@@ -48,7 +49,7 @@ public record RescueDecisions(MetaContext meta) {
     public void requireSupport(Set<String> servers, boolean isLossless) {
         for (ServerRecord server : meta.catalog().servers().values()) {
             boolean takesPart = servers.contains(server.name())
-                    || !isLossless && meta.roster().isOnline(server.name());
+                    || !isLossless && meta.livePeers().isOnline(server.name());
             if (takesPart && !server.profile().importsStores()) {
                 throw JetStreamError.CLUSTER_RESCUE.toException(
                         "server '" + server.name() + "' runs an older version: upgrade or stop it");
@@ -61,16 +62,18 @@ public record RescueDecisions(MetaContext meta) {
      * because it needs the servers that are missing.
      */
     private static StreamRecord continued(StreamRecord stream, Continuation how, GroupRecord next) {
-        UnaryOperator<Assignment> renamed = site -> site.group() == how.earlier()
+        UnaryOperator<Assignment> renamed = assignment -> assignment.group() == how.earlier()
                 ? new Assignment(
-                        site.copy(), next.id(), next.servers().stream().sorted().toList())
-                : site;
+                        assignment.copy(),
+                        next.id(),
+                        next.servers().stream().sorted().toList())
+                : assignment;
         Move move = how.isLossless() && !stream.movesInPlace() ? stream.move() : null;
         return new StreamRecord(
                 stream.account(),
                 stream.created(),
                 stream.config(),
-                renamed.apply(stream.site()),
+                renamed.apply(stream.assignment()),
                 move == null
                         ? null
                         : new Move(renamed.apply(move.target()), move.frozenAt(), move.since(), move.origin()),

@@ -28,10 +28,10 @@ final class ServerLoads {
 
     private void count(StreamRecord stream, int change) {
         StreamConfig config = stream.config();
-        for (Assignment site : stream.sites()) {
-            ofGroups.merge(site.group(), change, Integer::sum);
-            boolean takesSpace = site.equals(stream.site()) || !stream.movesInPlace();
-            for (String server : takesSpace ? site.servers() : List.<String>of()) {
+        for (Assignment assignment : stream.assignments()) {
+            ofGroups.merge(assignment.group(), change, Integer::sum);
+            boolean takesSpace = assignment.equals(stream.assignment()) || !stream.movesInPlace();
+            for (String server : takesSpace ? assignment.servers() : List.<String>of()) {
                 streams.merge(server, change, Integer::sum);
                 reserved.merge(new Space(server, config.storage()), change * Math.max(0, config.maxBytes()), Long::sum);
             }

@@ -20,34 +20,35 @@ import org.jspecify.annotations.Nullable;
  * theirs. Used on the control lane.
  *
  * @param catalog what the cluster has
- * @param roster who leads
+ * @param livePeers who leads
  * @param stream a stream with replicas
  */
-public record SiblingGroups(Catalog catalog, LivePeers roster, StreamRecord stream) {
+public record SiblingGroups(Catalog catalog, LivePeers livePeers, StreamRecord stream) {
     /**
      * Whether the stream can move in place. The catalog tells the version of a server that is down. Of the others it may be wrong: what this server
      * stored while it ran version 0.2.0 lacks that field.
      */
     public boolean areReachable() {
-        Map<String, Heartbeat> online = roster.online();
+        Map<String, Heartbeat> online = livePeers.online();
         return catalog.servers().values().stream()
-                .filter(server -> !server.removed() || stream.site().servers().contains(server.name()))
+                .filter(server ->
+                        !server.removed() || stream.assignment().servers().contains(server.name()))
                 .allMatch(server -> {
                     Heartbeat heard = online.get(server.name());
                     return (heard == null ? server.profile() : heard.profile()).importsStores()
-                            && !roster.copiesFilesOnly(server.name());
+                            && !livePeers.copiesFilesOnly(server.name());
                 });
     }
 
     /** Whether no other stream lies in its group. */
     public boolean isAlone() {
-        GroupRecord own = catalog.groups().get(stream.site().group());
+        GroupRecord own = catalog.groups().get(stream.assignment().group());
         return own != null && catalog.streamsIn(own) == 1;
     }
 
     /** The one with the fewest streams that a server leads, or null. */
     public @Nullable GroupRecord ledBy(String server) {
-        return all().filter(group -> server.equals(roster.leaderOf(group.id())))
+        return all().filter(group -> server.equals(livePeers.leaderOf(group.id())))
                 .findFirst()
                 .orElse(null);
     }
@@ -60,7 +61,7 @@ public record SiblingGroups(Catalog catalog, LivePeers roster, StreamRecord stre
      */
     public String bestOf(List<String> successors, Collection<String> chosen) {
         boolean hasFreeGroup = unused() != null || mayGrow();
-        String leader = Objects.requireNonNullElse(stream.site().leaderIn(roster), "");
+        String leader = Objects.requireNonNullElse(stream.assignment().leaderIn(livePeers), "");
         return successors.stream()
                 .min(Comparator.comparing((String server) -> !hasFreeGroup && ledBy(server) == null)
                         .thenComparing(server -> streamsLedBy(server) + Collections.frequency(chosen, server))
@@ -70,7 +71,7 @@ public record SiblingGroups(Catalog catalog, LivePeers roster, StreamRecord stre
     }
 
     private int streamsLedBy(String server) {
-        return all().filter(group -> server.equals(roster.leaderOf(group.id())))
+        return all().filter(group -> server.equals(livePeers.leaderOf(group.id())))
                 .mapToInt(catalog::streamsIn)
                 .sum();
     }
@@ -78,17 +79,17 @@ public record SiblingGroups(Catalog catalog, LivePeers roster, StreamRecord stre
     /** One without streams that has a leader or can elect one, or null. */
     public @Nullable GroupRecord unused() {
         return all().filter(group -> !catalog.isUsed(group) && canElect(group))
-                .min(Comparator.comparing(group -> roster.leaderOf(group.id()) == null))
+                .min(Comparator.comparing(group -> livePeers.leaderOf(group.id()) == null))
                 .orElse(null);
     }
 
     private boolean canElect(GroupRecord group) {
-        return roster.leaderOf(group.id()) != null || group.founders().equals(presentStores());
+        return livePeers.leaderOf(group.id()) != null || group.initialMembers().equals(presentStores());
     }
 
     /** Elections may leave all groups with one server again and again: without a bound each would add groups. */
     public boolean mayGrow() {
-        return all().count() < 2L * stream.site().servers().size();
+        return all().count() < 2L * stream.assignment().servers().size();
     }
 
     /**
@@ -98,10 +99,10 @@ public record SiblingGroups(Catalog catalog, LivePeers roster, StreamRecord stre
     public @Nullable GroupRecord spare() {
         Map<Long, Long> foreign = catalog.streams().stream()
                 .filter(other -> !other.account().equals(stream.account()))
-                .collect(Collectors.groupingBy(other -> other.site().group(), Collectors.counting()));
+                .collect(Collectors.groupingBy(other -> other.assignment().group(), Collectors.counting()));
         Map<String, List<GroupRecord>> byLeader = withOwn()
                 .collect(Collectors.groupingBy(
-                        group -> Objects.requireNonNullElse(roster.leaderOf(group.id()), ""),
+                        group -> Objects.requireNonNullElse(livePeers.leaderOf(group.id()), ""),
                         TreeMap::new,
                         Collectors.toList()));
         byLeader.remove("");
@@ -117,18 +118,18 @@ public record SiblingGroups(Catalog catalog, LivePeers roster, StreamRecord stre
     Map<String, String> presentStores() {
         Map<String, String> stores = new LinkedHashMap<>();
         catalog.servers().values().stream()
-                .filter(server -> stream.site().servers().contains(server.name()))
+                .filter(server -> stream.assignment().servers().contains(server.name()))
                 .forEach(server -> stores.put(server.name(), server.profile().store()));
         return stores;
     }
 
     /** Those with the fewest streams first. */
     Stream<GroupRecord> all() {
-        return withOwn().filter(group -> group.id() != stream.site().group());
+        return withOwn().filter(group -> group.id() != stream.assignment().group());
     }
 
     private Stream<GroupRecord> withOwn() {
-        Set<String> servers = Set.copyOf(stream.site().servers());
+        Set<String> servers = Set.copyOf(stream.assignment().servers());
         return catalog.groups().values().stream()
                 .filter(group -> group.servers().equals(servers))
                 .sorted(Comparator.comparing(catalog::streamsIn));

@@ -37,7 +37,8 @@ public record StepDownDecisions(MetaContext meta) {
                 throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
             }
             StreamRecord stream = siblings.stream();
-            Assignment target = new Assignment(change.revision(), group.id(), stream.site().servers());
+            Assignment target = new Assignment(
+                    change.revision(), group.id(), stream.assignment().servers());
             change.streams()
                     .add(stream.moving(
                             new Move(target, change.revision(), meta.clock().now(), stream.config(), true)));
@@ -46,8 +47,8 @@ public record StepDownDecisions(MetaContext meta) {
 
     private SiblingGroups siblingsOf(Request request) {
         StreamRecord stream = meta.catalog().require(request.key);
-        SiblingGroups siblings = new SiblingGroups(meta.catalog(), meta.roster(), stream);
-        if (stream.site().copy() != request.copy || stream.move() != null || !siblings.areReachable()) {
+        SiblingGroups siblings = new SiblingGroups(meta.catalog(), meta.livePeers(), stream);
+        if (stream.assignment().copy() != request.copy || stream.move() != null || !siblings.areReachable()) {
             throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
         }
         return siblings;

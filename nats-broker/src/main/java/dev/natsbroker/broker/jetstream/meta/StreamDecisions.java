@@ -21,7 +21,7 @@ public final class StreamDecisions {
      * @param created when it was created
      * @param config its configuration
      */
-    public record Foundling(String server, String account, Instant created, StreamConfig config) {}
+    public record UnplacedStream(String server, String account, Instant created, StreamConfig config) {}
 
     private final MetaContext meta;
     private final Catalog catalog;
@@ -40,9 +40,10 @@ public final class StreamDecisions {
             StreamConfig existing = admission.find(config.name());
             if (existing == null) {
                 admission.requirePlace(config);
-                Assignment site = meta.placer(account.name(), config, cluster).place(change);
+                Assignment assignment =
+                        meta.placer(account.name(), config, cluster).place(change);
                 change.streams()
-                        .add(new StreamRecord(account.name(), meta.clock().now(), config, site, null));
+                        .add(new StreamRecord(account.name(), meta.clock().now(), config, assignment, null));
             } else if (!StreamConfigRules.isSame(config, existing)) {
                 throw JetStreamError.STREAM_NAME_EXIST.toException();
             }
@@ -83,10 +84,12 @@ public final class StreamDecisions {
                 ? meta.placerAnywhere(stream, config, meta.clusterOf(stream), Set.of())
                 : meta.placerInCluster(stream, config, Set.of());
         if (scales || moves) {
-            return placer.fits(stream.site().servers()) ? stream.moving(null) : meta.moving(stream, placer, change);
+            return placer.fits(stream.assignment().servers())
+                    ? stream.moving(null)
+                    : meta.moving(stream, placer, change);
         }
         if (config.maxBytes() > stream.config().maxBytes()
-                && !placer.hasSpace(stream.site().servers())) {
+                && !placer.hasSpace(stream.assignment().servers())) {
             throw Admission.noSpaceFor(config);
         }
         return stream;
@@ -107,12 +110,12 @@ public final class StreamDecisions {
     }
 
     /** Takes a stream into the catalog where it is, unless another one has its name or its subjects. */
-    public CompletableFuture<Long> adopt(Foundling found) {
+    public CompletableFuture<Long> adopt(UnplacedStream found) {
         return meta.group().decide(change -> {
             StreamRecord known = catalog.find(new StreamKey(found.account, found.config.name()));
             if (known != null
                     && known.created().equals(found.created)
-                    && known.site().servers().equals(List.of(found.server))) {
+                    && known.assignment().servers().equals(List.of(found.server))) {
                 return; // the answer to an earlier request was lost
             }
             if (known != null) {
@@ -121,8 +124,8 @@ public final class StreamDecisions {
             if (!catalog.overlapping(found.account, found.config.subjects()).isEmpty()) {
                 throw JetStreamError.STREAM_SUBJECT_OVERLAP.toException();
             }
-            Assignment site = new Assignment(change.revision(), Assignment.NO_GROUP, List.of(found.server));
-            change.streams().add(new StreamRecord(found.account, found.created, found.config, site, null));
+            Assignment assignment = new Assignment(change.revision(), Assignment.NO_GROUP, List.of(found.server));
+            change.streams().add(new StreamRecord(found.account, found.created, found.config, assignment, null));
         });
     }
 }

@@ -30,9 +30,9 @@ final class StreamPlacer {
     private static final String EXCLUDED = "!jetstream";
 
     private final Catalog catalog;
-    private final LivePeers roster;
+    private final LivePeers livePeers;
     private final StreamConfig config;
-    private final PlacementRequest wish;
+    private final PlacementRequest request;
     private final ServerLoads loads;
     private final Placement placement;
     private final @Nullable String uniqueTag;
@@ -40,15 +40,21 @@ final class StreamPlacer {
     private final Set<String> unmatchedTags = new TreeSet<>();
     private final Set<String> excludedTags = new TreeSet<>();
 
-    StreamPlacer(Catalog catalog, LivePeers roster, @Nullable String uniqueTag, String account, StreamConfig config, PlacementRequest wish) {
+    StreamPlacer(
+            Catalog catalog,
+            LivePeers livePeers,
+            @Nullable String uniqueTag,
+            String account,
+            StreamConfig config,
+            PlacementRequest request) {
         this.catalog = catalog;
-        this.roster = roster;
+        this.livePeers = livePeers;
         this.config = config;
-        this.wish = wish;
+        this.request = request;
         this.loads = catalog.loadsWithout(new StreamKey(account, config.name()));
         this.placement = Objects.requireNonNullElse(config.placement(), new Placement("", List.of(), ""));
         this.uniqueTag = uniqueTag == null
-                        || Stream.concat(placement.tags().stream(), wish.tags().stream())
+                        || Stream.concat(placement.tags().stream(), request.tags().stream())
                                 .anyMatch(tag -> begins(tag, uniqueTag))
                 ? null
                 : uniqueTag;
@@ -81,14 +87,14 @@ final class StreamPlacer {
      */
     Assignment place(CatalogChange change) {
         Map<String, List<ServerRecord>> clusters =
-                new TreeMap<>(Comparator.comparing((String name) -> !name.equals(wish.cluster()))
+                new TreeMap<>(Comparator.comparing((String name) -> !name.equals(request.cluster()))
                         .thenComparing(name -> name));
         catalog.servers().values().stream()
                 .filter(server ->
-                        wish.triesOthers() || server.profile().cluster().equals(wish.cluster()))
-                .sorted(Comparator.comparing((ServerRecord server) -> !roster.isStaying(server.name()))
+                        request.triesOthers() || server.profile().cluster().equals(request.cluster()))
+                .sorted(Comparator.comparing((ServerRecord server) -> !livePeers.isStaying(server.name()))
                         .thenComparing(
-                                server -> Integer.toUnsignedLong(wish.keep().indexOf(server.name())))
+                                server -> Integer.toUnsignedLong(request.keep().indexOf(server.name())))
                         .thenComparing(loads::streamsOn))
                 .forEach(server -> clusters.computeIfAbsent(server.profile().cluster(), name -> new ArrayList<>())
                         .add(server));
@@ -96,7 +102,7 @@ final class StreamPlacer {
             List<ServerRecord> chosen = choose(candidates);
             if (chosen.size() == config.numReplicas()
                     && hasQuorum(chosen.stream().map(ServerRecord::name).toList())) {
-                return siteOn(chosen, change);
+                return assignmentOn(chosen, change);
             }
         }
         throw JetStreamError.CLUSTER_NO_PEERS.toException("no suitable peers for placement" + String.join("", reasons)
@@ -108,7 +114,7 @@ final class StreamPlacer {
     }
 
     private boolean hasQuorum(Collection<String> servers) {
-        return holds(servers.stream().filter(roster::isOnline).count() > servers.size() / 2, "peer offline");
+        return holds(servers.stream().filter(livePeers::isOnline).count() > servers.size() / 2, "peer offline");
     }
 
     private boolean holds(boolean condition, String reasonAgainst) {
@@ -133,13 +139,13 @@ final class StreamPlacer {
 
     private boolean suits(ServerRecord server) {
         return !server.removed()
-                && !wish.avoid().contains(server.name())
+                && !request.avoid().contains(server.name())
                 && (placement.cluster().isEmpty()
                         || placement.cluster().equals(server.profile().cluster()))
                 && holds(!server.profile().hasTag(EXCLUDED), "exclude tag set")
                 && placement.tags().stream().allMatch(tag -> matches(server.profile(), tag))
-                && (wish.keep().contains(server.name())
-                        || wish.tags().stream().allMatch(tag -> matches(server.profile(), tag)))
+                && (request.keep().contains(server.name())
+                        || request.tags().stream().allMatch(tag -> matches(server.profile(), tag)))
                 && holds(loads.hasSpace(server, config), "insufficient storage");
     }
 
@@ -163,10 +169,12 @@ final class StreamPlacer {
                         .orElse(false);
     }
 
-    private Assignment siteOn(List<ServerRecord> chosen, CatalogChange change) {
+    private Assignment assignmentOn(List<ServerRecord> chosen, CatalogChange change) {
         if (chosen.size() == 1) {
             return new Assignment(
-                    change.revision(), Assignment.NO_GROUP, List.of(chosen.get(0).name()));
+                    change.revision(),
+                    Assignment.NO_GROUP,
+                    List.of(chosen.get(0).name()));
         }
         GroupRecord group = groupOf(chosen, change);
         return new Assignment(
@@ -188,7 +196,7 @@ final class StreamPlacer {
         }
         String firstLeader = Collections.min(
                 stores.keySet(),
-                Comparator.comparing((String server) -> !roster.isStaying(server))
+                Comparator.comparing((String server) -> !livePeers.isStaying(server))
                         .thenComparing(this::groupsLedBy));
         GroupRecord made = new GroupRecord(change.revision(), stores, firstLeader);
         change.groups().add(made);
@@ -199,9 +207,9 @@ final class StreamPlacer {
     private boolean isAlive(GroupRecord group) {
         long unchanged = recordsOf(group.servers()).stream()
                 .filter(server ->
-                        server.profile().store().equals(group.founders().get(server.name())))
+                        server.profile().store().equals(group.initialMembers().get(server.name())))
                 .count();
-        return roster.leaderOf(group.id()) != null
+        return livePeers.leaderOf(group.id()) != null
                 || unchanged > group.servers().size() / 2;
     }
 
@@ -218,7 +226,7 @@ final class StreamPlacer {
     private long groupsLedBy(String server) {
         return catalog.groups().values().stream()
                 .filter(group ->
-                        server.equals(Objects.requireNonNullElse(roster.leaderOf(group.id()), group.firstLeader())))
+                        server.equals(Objects.requireNonNullElse(livePeers.leaderOf(group.id()), group.firstLeader())))
                 .count();
     }
 }

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.meta;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import java.time.Instant;
 import java.util.List;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param account the name of its account
  * @param created when it was created
  * @param config its configuration
- * @param site where it is stored
+ * @param assignment where it is stored
  * @param move where it goes, or null
  * @param evacuated the servers that it has to leave as soon as there are others
  */
@@ -20,22 +21,23 @@ public record StreamRecord(
         String account,
         Instant created,
         StreamConfig config,
-        Assignment site,
+        @JsonProperty("site") Assignment assignment,
         @Nullable Move move,
         List<String> evacuated) {
 
     /** A server is forgotten when the stream has left it. Older catalogs have no such list. */
     public StreamRecord {
         evacuated = Objects.requireNonNullElse(evacuated, List.<String>of()).stream()
-                .filter(server -> site.servers().contains(server)
+                .filter(server -> assignment.servers().contains(server)
                         || move != null && move.target().servers().contains(server))
                 .distinct()
                 .toList();
     }
 
     /** A stream that may stay on its servers. */
-    public StreamRecord(String account, Instant created, StreamConfig config, Assignment site, @Nullable Move move) {
-        this(account, created, config, site, move, List.of());
+    public StreamRecord(
+            String account, Instant created, StreamConfig config, Assignment assignment, @Nullable Move move) {
+        this(account, created, config, assignment, move, List.of());
     }
 
     /** Its name in the cluster. */
@@ -54,16 +56,16 @@ public record StreamRecord(
     }
 
     /** Where it is, and where it goes. */
-    public List<Assignment> sites() {
-        return move == null ? List.of(site) : List.of(site, move.target());
+    public List<Assignment> assignments() {
+        return move == null ? List.of(assignment) : List.of(assignment, move.target());
     }
 
     StreamRecord with(StreamConfig changed) {
-        return new StreamRecord(account, created, changed, site, move, evacuated);
+        return new StreamRecord(account, created, changed, assignment, move, evacuated);
     }
 
     StreamRecord moving(@Nullable Move changed) {
-        return new StreamRecord(account, created, config, site, changed, evacuated);
+        return new StreamRecord(account, created, config, assignment, changed, evacuated);
     }
 
     StreamRecord arrivedAt(Assignment target) {
@@ -71,6 +73,6 @@ public record StreamRecord(
     }
 
     StreamRecord leaving(List<String> servers) {
-        return new StreamRecord(account, created, config, site, move, servers);
+        return new StreamRecord(account, created, config, assignment, move, servers);
     }
 }

@@ -37,12 +37,12 @@ public final class MessagePage {
         long end = messages.addMessages(store, from, limit);
         MessagePage all = new MessagePage();
         ids.entries(firstId, ids.numberAt(end + 1))
-                .forEach((sequence, date, id, offset, length) -> all.room(length)
+                .forEach((sequence, date, id, offset, length) -> all.space(length)
                         .putLong(sequence)
                         .putLong(date)
                         .putInt(length)
                         .put(id, offset, length));
-        all.room(messages.page.position()).putLong(0).put(messages.page.flip()).putLong(0);
+        all.space(messages.page.position()).putLong(0).put(messages.page.flip()).putLong(0);
         all.page.putLong(end).putLong(store.lastSequence()).putLong(store.lastTimeNanos());
         return Arrays.copyOf(all.page.array(), all.page.position());
     }
@@ -57,7 +57,7 @@ public final class MessagePage {
                 return next - 1;
             }
             if (store.read(next, message)) {
-                room(0).putLong(next).putLong(message.timeNanos());
+                space(0).putLong(next).putLong(message.timeNanos());
                 addPart(message.buffer(), message.subjectOffset(), message.subjectLength());
                 addPart(message.buffer(), message.headersOffset(), message.headersLength());
                 addPart(message.buffer(), message.payloadOffset(), message.payloadLength());
@@ -67,10 +67,10 @@ public final class MessagePage {
     }
 
     private void addPart(byte[] bytes, int offset, int length) {
-        room(length).putInt(length).put(bytes, offset, length);
+        space(length).putInt(length).put(bytes, offset, length);
     }
 
-    private ByteBuffer room(int bytes) {
+    private ByteBuffer space(int bytes) {
         if (page.remaining() < bytes + FIELDS_BYTES) {
             page = ByteBuffer.allocate(2 * page.capacity() + bytes).put(page.flip());
         }

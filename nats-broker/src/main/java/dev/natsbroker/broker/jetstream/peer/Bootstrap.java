@@ -23,16 +23,16 @@ public final class Bootstrap {
     private static final Duration CALM_IN_DOUBT = Duration.ofSeconds(2);
 
     private final String self;
-    private final ClusterClock pace;
+    private final ClusterClock clusterClock;
     private final RandomGenerator random;
     private String backs;
     private Set<String> backers = Set.of();
     private long calmSince;
 
     /** At first a server backs itself. */
-    public Bootstrap(String self, ClusterClock pace, RandomGenerator random) {
+    public Bootstrap(String self, ClusterClock clusterClock, RandomGenerator random) {
         this.self = self;
-        this.pace = pace;
+        this.clusterClock = clusterClock;
         this.random = random;
         this.backs = self;
     }
@@ -62,11 +62,11 @@ public final class Bootstrap {
         Set<String> now = isBackedByAll(online, around) ? Set.copyOf(online.keySet()) : Set.of();
         if (!now.equals(backers)) {
             backers = now;
-            calmSince = pace.nanoTime();
+            calmSince = clusterClock.nanoTime();
         }
         boolean isSure = around.otherClusters() == Topology.Gateways.NONE
                 && online.size() >= Math.max(around.expected(), around.connected());
-        return backers.contains(self) && pace.hasPassed(isSure ? CALM : CALM_IN_DOUBT, calmSince)
+        return backers.contains(self) && clusterClock.hasPassed(isSure ? CALM : CALM_IN_DOUBT, calmSince)
                 ? found(online)
                 : null;
     }
@@ -74,7 +74,7 @@ public final class Bootstrap {
     /** The clusters that these servers belong to. If there are several, only an operator knows the right one. */
     public static List<BootstrapRecord> chartersOf(Map<String, Heartbeat> online) {
         return online.values().stream()
-                .map(Heartbeat::charter)
+                .map(Heartbeat::bootstrapRecord)
                 .filter(Objects::nonNull)
                 .distinct()
                 .toList();
@@ -90,9 +90,9 @@ public final class Bootstrap {
     }
 
     private BootstrapRecord found(Map<String, Heartbeat> online) {
-        Map<String, String> founders = new TreeMap<>();
-        online.forEach(
-                (name, heartbeat) -> founders.put(name, heartbeat.profile().store()));
-        return new BootstrapRecord(Long.toHexString(random.nextLong()), founders, self);
+        Map<String, String> initialMembers = new TreeMap<>();
+        online.forEach((name, heartbeat) ->
+                initialMembers.put(name, heartbeat.profile().store()));
+        return new BootstrapRecord(Long.toHexString(random.nextLong()), initialMembers, self);
     }
 }

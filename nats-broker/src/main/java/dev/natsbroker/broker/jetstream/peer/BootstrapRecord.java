@@ -1,21 +1,23 @@
 package dev.natsbroker.broker.jetstream.peer;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Map;
 
 /**
  * How a JetStream cluster began. It never changes.
  *
  * @param id tells this cluster from all others, also from one of the same name
- * @param founders the names of the first servers, with the ids of their stores
+ * @param initialMembers the names of the first servers, with the ids of their stores
  * @param firstLeader the server that has founded it
  */
-public record BootstrapRecord(String id, Map<String, String> founders, String firstLeader) {
+public record BootstrapRecord(
+        String id, @JsonProperty("founders") Map<String, String> initialMembers, String firstLeader) {
 
     /** The id becomes the name of a folder. */
     public BootstrapRecord {
         if (!id.matches("[0-9a-f]{1,16}")) {
             throw new IllegalArgumentException("The id of a cluster has up to 16 hexadecimal digits, not: " + id);
         }
-        founders = Map.copyOf(founders);
+        initialMembers = Map.copyOf(initialMembers);
     }
 }

@@ -24,7 +24,7 @@ import java.util.function.Function;
  */
 public final class Calls implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final byte QUESTION = 1;
     private static final byte ANSWER = 2;
     private static final byte REFUSAL = 3;
@@ -35,18 +35,18 @@ public final class Calls implements AutoCloseable {
     private final String self;
     private final String topic;
     private final PeerNetwork network;
-    private final ClusterClock pace;
+    private final ClusterClock clusterClock;
     private final AtomicLong numbers;
     private final Map<Long, CompletableFuture<ByteBuffer>> unanswered = new ConcurrentHashMap<>();
     private final Map<String, Function<ByteBuffer, CompletableFuture<byte[]>>> handlers = new ConcurrentHashMap<>();
     private final Runnable listening;
 
     /** @param firstNumber random, so that a late answer to an earlier run of this server matches no question */
-    public Calls(String self, String clusterId, PeerNetwork network, ClusterClock pace, long firstNumber) {
+    public Calls(String self, String clusterId, PeerNetwork network, ClusterClock clusterClock, long firstNumber) {
         this.self = self;
         this.topic = "calls-" + clusterId;
         this.network = network;
-        this.pace = pace;
+        this.clusterClock = clusterClock;
         this.numbers = new AtomicLong(firstNumber);
         this.listening = network.listen(topic, this::receive);
     }
@@ -71,7 +71,7 @@ public final class Calls implements AutoCloseable {
      * @return completes on {@code owner}; fails with the {@link JetStreamException} of the other server, or with 10008 if that does not answer
      */
     public <Q, A> CompletableFuture<A> ask(String server, Call<Q, A> call, Q question, Executor owner) {
-        return ask(server, call, question, owner, PATIENCE);
+        return ask(server, call, question, owner, TIMEOUT);
     }
 
     /** The same with another timeout, for large answers. */
@@ -79,7 +79,7 @@ public final class Calls implements AutoCloseable {
             String server, Call<Q, A> call, Q question, Executor owner, Duration timeout) {
         long number = numbers.incrementAndGet();
         CompletableFuture<A> answer = ask(number, server, call, question, owner);
-        pace.after(timeout, owner, () -> refuse(number, JetStreamError.CLUSTER_NOT_AVAILABLE.toError()));
+        clusterClock.after(timeout, owner, () -> refuse(number, JetStreamError.CLUSTER_NOT_AVAILABLE.toError()));
         return answer;
     }
 

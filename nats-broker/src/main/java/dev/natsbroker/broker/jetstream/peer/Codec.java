@@ -21,7 +21,7 @@ import tools.jackson.databind.module.SimpleModule;
 
 /**
  * Writes the records that servers exchange and keep, as JSON; an array of bytes stays as it is. Unknown and missing fields are accepted, so that
- * two versions can work together.
+ * two versions can work together. The names of the fields are a released format: a renamed component keeps its own by {@code @JsonProperty}.
  */
 public final class Codec {
 

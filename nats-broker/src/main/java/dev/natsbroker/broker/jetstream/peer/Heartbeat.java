@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.peer;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * What a JetStream server tells all others, again and again.
  *
  * @param profile what kind of server it is
- * @param charter the cluster that it belongs to; null until it has found one
+ * @param bootstrapRecord the cluster that it belongs to; null until it has found one
  * @param backs without a cluster: the server that it wants to found one
  * @param leads the groups whose streams it serves, with their terms
  * @param usage what the streams that it leads hold; null if that has not changed
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Heartbeat(
         ServerProfile profile,
-        @Nullable BootstrapRecord charter,
+        @JsonProperty("charter") @Nullable BootstrapRecord bootstrapRecord,
         String backs,
         Map<Long, Long> leads,
         @Nullable List<Usage> usage,

@@ -16,23 +16,23 @@ public final class LivePeers {
 
     private record Heard(Heartbeat heartbeat, List<Usage> usage, long atNanos) {}
 
-    private final ClusterClock pace;
+    private final ClusterClock clusterClock;
     private final Map<String, Heard> servers = new ConcurrentHashMap<>();
 
     private final Map<BootstrapRecord, Long> rescuedAt = new ConcurrentHashMap<>();
 
     /** One that has heard nobody. */
-    public LivePeers(ClusterClock pace) {
-        this.pace = pace;
+    public LivePeers(ClusterClock clusterClock) {
+        this.clusterClock = clusterClock;
     }
 
     /** Notes the latest heartbeat of a server. */
     public void heard(String server, Heartbeat heartbeat) {
         Heard before = servers.get(server);
         List<Usage> usage = Objects.requireNonNullElse(heartbeat.usage(), before == null ? List.of() : before.usage);
-        servers.put(server, new Heard(heartbeat, usage, pace.nanoTime()));
-        if (heartbeat.charter() != null) {
-            rescuedAt.merge(heartbeat.charter(), heartbeat.recovery().rescuedAt(), Math::max);
+        servers.put(server, new Heard(heartbeat, usage, clusterClock.nanoTime()));
+        if (heartbeat.bootstrapRecord() != null) {
+            rescuedAt.merge(heartbeat.bootstrapRecord(), heartbeat.recovery().rescuedAt(), Math::max);
         }
     }
 
@@ -53,7 +53,8 @@ public final class LivePeers {
     }
 
     private boolean isRecent(Heard heard) {
-        return heard.heartbeat.presence() != Heartbeat.Presence.GONE && !pace.hasPassed(SILENCE_MAX, heard.atNanos);
+        return heard.heartbeat.presence() != Heartbeat.Presence.GONE
+                && !clusterClock.hasPassed(SILENCE_MAX, heard.atNanos);
     }
 
     /** Whether a server was heard a moment ago. */
@@ -65,7 +66,7 @@ public final class LivePeers {
     /** The time since a server was heard; 0 if it never was. */
     public long silentNanos(String server) {
         Heard heard = servers.get(server);
-        return heard == null ? 0 : pace.nanoTime() - heard.atNanos;
+        return heard == null ? 0 : clusterClock.nanoTime() - heard.atNanos;
     }
 
     /** Whether a server is online and has not said that it will stop. */

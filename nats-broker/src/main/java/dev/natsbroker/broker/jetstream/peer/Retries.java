@@ -12,36 +12,37 @@ import java.util.function.Supplier;
 /**
  * Repeats what fails while the cluster is changing. Used on the owner's thread, where all futures complete.
  *
- * @param pace the time between attempts
+ * @param clusterClock the time between attempts
  * @param owner runs the attempts
  */
-public record Retries(ClusterClock pace, Executor owner) {
+public record Retries(ClusterClock clusterClock, Executor owner) {
 
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
     private static final int PAUSE_SHARE = 8;
 
     /** The result of the first attempt that succeeds, or the last failure when patience ends. */
-    public <T> CompletableFuture<T> repeat(Duration patience, Supplier<CompletableFuture<T>> attempt) {
-        return repeat(patience, attempt, pace.nanoTime());
+    public <T> CompletableFuture<T> repeat(Duration timeout, Supplier<CompletableFuture<T>> attempt) {
+        return repeat(timeout, attempt, clusterClock.nanoTime());
     }
 
-    private <T> CompletableFuture<T> repeat(Duration patience, Supplier<CompletableFuture<T>> attempt, long begin) {
+    private <T> CompletableFuture<T> repeat(Duration timeout, Supplier<CompletableFuture<T>> attempt, long begin) {
         return guarded(attempt)
                 .whenCompleteAsync((result, failure) -> {}, owner)
                 .exceptionallyCompose(failure -> {
-                    if (pace.hasPassed(patience, begin)) {
+                    if (clusterClock.hasPassed(timeout, begin)) {
                         return CompletableFuture.failedFuture(failure);
                     }
-                    long pause = Math.max(PAUSE_NANOS_MIN, (pace.nanoTime() - begin) / PAUSE_SHARE);
-                    return pace.pause(Duration.ofNanos(pause), owner)
-                            .thenCompose(over -> repeat(patience, attempt, begin));
+                    long pause = Math.max(PAUSE_NANOS_MIN, (clusterClock.nanoTime() - begin) / PAUSE_SHARE);
+                    return clusterClock
+                            .pause(Duration.ofNanos(pause), owner)
+                            .thenCompose(over -> repeat(timeout, attempt, begin));
                 });
     }
 
     /** Whether {@code condition} has come true before patience ended. */
-    public CompletableFuture<Boolean> await(Duration patience, BooleanSupplier condition) {
+    public CompletableFuture<Boolean> await(Duration timeout, BooleanSupplier condition) {
         return repeat(
-                        patience,
+                        timeout,
                         () -> condition.getAsBoolean()
                                 ? CompletableFuture.completedFuture(true)
                                 : Retries.<Boolean>unavailable())

@@ -19,7 +19,7 @@ final class Candidacy {
     }
 
     void restartDelay() {
-        otherLeaderAt = context.pace().nanoTime();
+        otherLeaderAt = context.clusterClock().nanoTime();
     }
 
     /** A replica that has given up a term must lose it before it stands again. */
@@ -45,6 +45,6 @@ final class Candidacy {
         if (leader != null && !leader.equals(context.self())) {
             restartDelay();
         }
-        return context.pace().hasPassed(INCOMPLETE_DELAY, otherLeaderAt);
+        return context.clusterClock().hasPassed(INCOMPLETE_DELAY, otherLeaderAt);
     }
 }

@@ -26,7 +26,7 @@ final class CheckpointFetch {
     private static final Duration MANIFEST_TIMEOUT = Duration.ofSeconds(20);
 
     /** A server that has just started knows its leader before it has the heartbeats of the others. */
-    private static final Duration HEARTBEAT_PATIENCE = Duration.ofSeconds(3);
+    private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(3);
 
     /** The files of the replica as they are to be; written in the background, when the state is unloaded. */
     interface Replacement {
@@ -38,7 +38,7 @@ final class CheckpointFetch {
     private final String group;
     private final ReplicaFiles files;
     private final ReplicaState state;
-    private final Set<String> founders = new TreeSet<>();
+    private final Set<String> initialMembers = new TreeSet<>();
     private boolean isCancelled;
 
     CheckpointFetch(ReplicaContext context, Executor lane, String group, ReplicaFiles files, ReplicaState state) {
@@ -59,8 +59,8 @@ final class CheckpointFetch {
     }
 
     /** Names the servers to ask while no voters are known. Called before the log is opened. */
-    void knowFounders(Set<String> servers) {
-        founders.addAll(servers);
+    void knowInitialMembers(Set<String> servers) {
+        initialMembers.addAll(servers);
     }
 
     /** Ends what is being copied soon, for good. */
@@ -74,9 +74,9 @@ final class CheckpointFetch {
      * @param trustsOwn whether this replica's manifest says what its files hold
      */
     CompletableFuture<Replacement> fetch(ReplicatedLog log, long index, boolean trustsOwn) {
-        return new Retries(context.pace(), lane)
+        return new Retries(context.clusterClock(), lane)
                 .await(
-                        HEARTBEAT_PATIENCE,
+                        HEARTBEAT_TIMEOUT,
                         () -> isCancelled || !others(log.status()).isEmpty())
                 .thenCompose(isAnyOnline -> startOf(log))
                 .thenComposeAsync(
@@ -86,7 +86,7 @@ final class CheckpointFetch {
                                     CompletableFuture.failedFuture(new IOException("none is online"));
                             for (String server : others(log.status())) {
                                 found = found.exceptionallyCompose(
-                                        failure -> context.roster().copiesFilesOnly(server)
+                                        failure -> context.livePeers().copiesFilesOnly(server)
                                                 ? copyFiles(server, least)
                                                 : fetchManifest(server, least, trustsOwn));
                             }
@@ -100,11 +100,11 @@ final class CheckpointFetch {
         Set<String> servers = new LinkedHashSet<>();
         // A newcomer knows no voters yet, and all founders may have been replaced.
         Optional.ofNullable(known.leader()).ifPresent(servers::add);
-        servers.addAll(known.voters().isEmpty() ? founders : new TreeSet<>(known.voters()));
+        servers.addAll(known.voters().isEmpty() ? initialMembers : new TreeSet<>(known.voters()));
         servers.remove(context.self());
         return servers.stream()
-                .filter(context.roster()::isOnline)
-                .sorted(Comparator.comparing(context.roster()::copiesFilesOnly))
+                .filter(context.livePeers()::isOnline)
+                .sorted(Comparator.comparing(context.livePeers()::copiesFilesOnly))
                 .toList();
     }
 

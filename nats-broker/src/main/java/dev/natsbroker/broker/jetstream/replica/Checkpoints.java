@@ -50,7 +50,7 @@ final class Checkpoints {
         last = manifest;
         isComplete = lacksNothing;
         bytesSince.set(0);
-        begunAt = context.pace().nanoTime();
+        begunAt = context.clusterClock().nanoTime();
     }
 
     Manifest last() {
@@ -109,7 +109,7 @@ final class Checkpoints {
         return !isRunning
                 && (isRequested
                         || bytesSince.get() >= context.checkpointBytes()
-                        || bytesSince.get() > 0 && context.pace().hasPassed(INTERVAL, begunAt));
+                        || bytesSince.get() > 0 && context.clusterClock().hasPassed(INTERVAL, begunAt));
     }
 
     /** @param committed completes when all that was captured is committed */
@@ -131,7 +131,7 @@ final class Checkpoints {
                     }
                     unreleased.add(written);
                     writtenAt = context.clock().now();
-                    writeNanos = context.pace().nanoTime() - begunAt;
+                    writeNanos = context.clusterClock().nanoTime() - begunAt;
                     capture.done().run();
                 })
                 .whenComplete((done, failure) -> {

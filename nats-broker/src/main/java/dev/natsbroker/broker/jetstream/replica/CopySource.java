@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class CopySource {
 
     /** A replica that asks for nothing for so long has finished, or has gone. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final ReplicaContext context;
     private final Executor lane;
@@ -38,7 +38,7 @@ final class CopySource {
 
     /** Whether the files have to stay as they are. */
     boolean isInUse() {
-        return offer != null && !context.pace().hasPassed(PATIENCE, usedAt);
+        return offer != null && !context.clusterClock().hasPassed(TIMEOUT, usedAt);
     }
 
     /** The files are about to change. */
@@ -61,7 +61,7 @@ final class CopySource {
             checkpoints.request();
             return Retries.unavailable();
         }
-        usedAt = context.pace().nanoTime();
+        usedAt = context.clusterClock().nanoTime();
         if (offer == null || offer.isCompletedExceptionally()) {
             long number = usedAt;
             offer = context.read(lane, () -> new CopyCalls.Offer(number, manifest, filesOf(manifest)));
@@ -84,7 +84,7 @@ final class CopySource {
         if (present == null || !present.isDone() || present.join().number() != piece.offer()) {
             return Retries.unavailable();
         }
-        usedAt = context.pace().nanoTime();
+        usedAt = context.clusterClock().nanoTime();
         Path path = files.data().resolve(present.join().files().get(piece.file()));
         return context.read(lane, () -> read(path, piece.position()))
                 .thenCompose(

@@ -56,7 +56,7 @@ public final class Replica {
     private final Checkpoints checkpoints;
     private final CopySource copies;
     private final CheckpointFetch fetch;
-    private final ReplicaProblems trouble;
+    private final ReplicaProblems problems;
     private final Candidacy candidacy;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -91,19 +91,21 @@ public final class Replica {
         this.checkpoints = new Checkpoints(context, lane, files);
         this.copies = new CopySource(context, lane, files, checkpoints);
         this.fetch = new CheckpointFetch(context, lane, group, files, state);
-        this.trouble = new ReplicaProblems(context.log(), group);
+        this.problems = new ReplicaProblems(context.log(), group);
         this.candidacy = new Candidacy(context);
-        this.retryAt = context.pace().nanoTime();
+        this.retryAt = context.clusterClock().nanoTime();
     }
 
     /** Opens the log, see {@link Consensus.Membership}. Called in the background, until it succeeds. */
-    public void open(Map<String, String> founding, boolean isFounding, String firstLeader) throws IOException {
+    public void open(Map<String, String> initialMembers, boolean isBootstrapping, String firstLeader)
+            throws IOException {
         LogPosition checkpoint = files.mark();
         Folders.make(context.disk(), files.log());
-        fetch.knowFounders(founding.keySet());
+        fetch.knowInitialMembers(initialMembers.keySet());
         log = context.consensus()
                 .open(
-                        new Consensus.Membership(group, files.log(), founding, isFounding, firstLeader, checkpoint),
+                        new Consensus.Membership(
+                                group, files.log(), initialMembers, isBootstrapping, firstLeader, checkpoint),
                         new Events());
         context.calls()
                 .answer(
@@ -138,13 +140,13 @@ public final class Replica {
     public ReplicaStatus status() {
         ReplicatedLog open = log;
         GroupStatus known = open == null ? GroupStatus.UNKNOWN : open.status();
-        String problem = trouble.problem();
+        String problem = problems.problem();
         return new ReplicaStatus(
                 group,
                 known,
                 applied.index(),
                 isSound(),
-                problem == null ? known.trouble() : problem,
+                problem == null ? known.problem() : problem,
                 checkpoints.status());
     }
 
@@ -180,7 +182,7 @@ public final class Replica {
 
     private void tick() {
         if (!closed.isDone()) {
-            context.pace().after(TICK, lane, this::tick);
+            context.clusterClock().after(TICK, lane, this::tick);
             step();
         }
     }
@@ -218,7 +220,7 @@ public final class Replica {
         if (term != null) {
             return;
         }
-        trouble.reached(Math.max(applied.index(), exhausted));
+        problems.reached(Math.max(applied.index(), exhausted));
         if (committed > Math.max(applied.index(), exhausted)) {
             run(this::follow);
         } else if (elected != null && applied.index() >= elected.index()) {
@@ -233,7 +235,7 @@ public final class Replica {
             run(this::unload);
         } else if (isClosing) {
             run(this::closeLog);
-        } else if (context.pace().nanoTime() - retryAt >= 0) {
+        } else if (context.clusterClock().nanoTime() - retryAt >= 0) {
             run(wantedCopy == NO_COPY ? this::load : this::copy);
         }
     }
@@ -338,7 +340,7 @@ public final class Replica {
                 .exceptionally(failure -> {
                     report("waits for the checkpoint of another server ("
                             + Retries.causeOf(failure).getMessage() + "): start those that are down");
-                    retryAt = context.pace().nanoTime() + TICK.toNanos();
+                    retryAt = context.clusterClock().nanoTime() + TICK.toNanos();
                     return null;
                 });
     }
@@ -369,9 +371,9 @@ public final class Replica {
             wantCopy(LogPosition.START.index());
         } else if (!(cause instanceof JetStreamException)) {
             report("has failed and is tried again; check this server's disk and its free space: " + cause);
-            retryAt = context.pace().nanoTime() + RETRY.toNanos();
+            retryAt = context.clusterClock().nanoTime() + RETRY.toNanos();
         } else if (condition == Condition.SPOILED) {
-            retryAt = context.pace().nanoTime() + TICK.toNanos();
+            retryAt = context.clusterClock().nanoTime() + TICK.toNanos();
         }
         spoil();
         endTerm();
@@ -379,7 +381,7 @@ public final class Replica {
     }
 
     private void report(String problem) {
-        trouble.report(problem, committed);
+        problems.report(problem, committed);
     }
 
     private void wantCopy(long index) {
@@ -416,7 +418,7 @@ public final class Replica {
         }
         lane.execute(() -> {
             isClosing = true;
-            trouble.silence();
+            problems.silence();
             fetch.cancel();
             copies.withdraw();
             List.of(CopyCalls.MANIFEST, CopyCalls.OFFER, CopyCalls.PIECE, CopyCalls.DAMAGE)

@@ -19,8 +19,8 @@ import java.util.concurrent.Executor;
  * @param self the name of this server
  * @param consensus opens the logs
  * @param calls reaches the other servers
- * @param roster what they have said last
- * @param pace the time between servers
+ * @param livePeers what they have said last
+ * @param clusterClock the time between servers
  * @param clock the broker's clock
  * @param disk the file layer
  * @param background runs what waits for the device
@@ -31,8 +31,8 @@ public record ReplicaContext(
         String self,
         Consensus consensus,
         Calls calls,
-        LivePeers roster,
-        ClusterClock pace,
+        LivePeers livePeers,
+        ClusterClock clusterClock,
         BrokerClock clock,
         Disk disk,
         Executor background,

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param log what its log knows
  * @param applied up to which index its state has the log's effects
  * @param isLoaded whether the state is there, and is not about to be replaced by a copy
- * @param trouble what keeps it from working, or null
+ * @param problem what keeps it from working, or null
  * @param checkpoint its last checkpoint
  */
 public record ReplicaStatus(
@@ -18,7 +18,7 @@ public record ReplicaStatus(
         GroupStatus log,
         long applied,
         boolean isLoaded,
-        @Nullable String trouble,
+        @Nullable String problem,
         CheckpointStatus checkpoint) {
 
     /** A replica under load is always a few entries behind. */
@@ -27,7 +27,7 @@ public record ReplicaStatus(
     /** Whether the replica of server {@code self} votes, knows its leader, and has nearly all that is committed. */
     public boolean isCurrent(String self) {
         return isLoaded
-                && trouble == null
+                && problem == null
                 && log.leader() != null
                 && log.voters().contains(self)
                 && lag() <= CURRENT_LAG_MAX;

@@ -24,9 +24,9 @@ public record ReplicaTransfer(ReplicaContext context, Place earlier, Place next)
      *
      * @param group the name of its group
      * @param directory its folder
-     * @param founders see {@link Consensus.Membership}
+     * @param initialMembers see {@link Consensus.Membership}
      */
-    public record Place(String group, Path directory, Map<String, String> founders) {}
+    public record Place(String group, Path directory, Map<String, String> initialMembers) {}
 
     /**
      * Does what is left to do.
@@ -77,7 +77,7 @@ public record ReplicaTransfer(ReplicaContext context, Place earlier, Place next)
     }
 
     private static Consensus.Membership membership(Place place, ReplicaFiles files, LogPosition checkpoint) {
-        return new Consensus.Membership(place.group, files.log(), place.founders, false, "", checkpoint);
+        return new Consensus.Membership(place.group, files.log(), place.initialMembers, false, "", checkpoint);
     }
 
     private static void rename(Disk disk, Path from, Path to) throws IOException {

@@ -62,8 +62,8 @@ final class StreamTransformRules {
         try {
             parse(republish.source(), republish.destination());
         } catch (InvalidMappingException e) {
-            throw Rejections.invalidConfig("stream configuration for republish with transform from '" + republish.source()
-                    + "' to '" + republish.destination() + "' not valid");
+            throw Rejections.invalidConfig("stream configuration for republish with transform from '"
+                    + republish.source() + "' to '" + republish.destination() + "' not valid");
         }
         return config.toBuilder().republish(republish).build();
     }

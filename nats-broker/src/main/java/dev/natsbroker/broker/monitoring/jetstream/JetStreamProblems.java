@@ -170,6 +170,6 @@ public final class JetStreamProblems {
     @API(status = API.Status.INTERNAL)
     public static JetStreamProblem silent(String lane) {
         return JetStreamProblem.ofServer(
-                "JetStream lane " + lane + " did not answer within " + LaneInquiry.PATIENCE.toSeconds() + "s", "");
+                "JetStream lane " + lane + " did not answer within " + LaneInquiry.TIMEOUT.toSeconds() + "s", "");
     }
 }

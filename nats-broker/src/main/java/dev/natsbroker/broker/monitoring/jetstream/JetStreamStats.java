@@ -29,8 +29,7 @@ public record JetStreamStats(
         Map<ConsumerKey, ConsumerFigures> consumers,
         Map<Integer, LaneFigures> lanes,
         int problems) {
-    public static final JetStreamStats NONE =
-            new JetStreamStats(Sums.NONE, Map.of(), Map.of(), Map.of(), Map.of(), 0);
+    public static final JetStreamStats NONE = new JetStreamStats(Sums.NONE, Map.of(), Map.of(), Map.of(), Map.of(), 0);
 
     /**
      * A stream by its names.

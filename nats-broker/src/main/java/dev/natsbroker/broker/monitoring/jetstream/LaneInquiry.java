@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LaneInquiry {
     /** How long all answers together may take. */
-    static final Duration PATIENCE = Duration.ofSeconds(2);
+    static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private static final String CONTROL_LANE = "nats-control";
 
@@ -39,11 +39,11 @@ public final class LaneInquiry {
     private final long deadline;
 
     public LaneInquiry() {
-        this(PATIENCE);
+        this(TIMEOUT);
     }
 
-    public LaneInquiry(Duration patience) {
-        this.deadline = System.nanoTime() + patience.toNanos();
+    public LaneInquiry(Duration timeout) {
+        this.deadline = System.nanoTime() + timeout.toNanos();
     }
 
     /** The answers of these streams; without those that are being made or deleted, and those whose lane does not answer. */

@@ -120,7 +120,7 @@ public final class RaftzSource {
                 Log.of(log.stored()),
                 peers(group),
                 group.streams(),
-                status.trouble());
+                status.problem());
     }
 
     private Map<String, Peer> peers(ClusterFigures.Group group) {

@@ -29,7 +29,7 @@ final class JetStreamAssetMeters {
     private record Figure<V>(MultiGauge gauge, ToDoubleFunction<V> value) {}
 
     private final MeterRegistry registry;
-    private final Supplier<JetStreamStats> survey;
+    private final Supplier<JetStreamStats> stats;
     private final List<Figure<Sums>> ofAccounts = new ArrayList<>();
     private final List<Figure<StreamFigures>> ofStreams = new ArrayList<>();
     private final List<Figure<ConsumerFigures>> ofConsumers = new ArrayList<>();
@@ -37,10 +37,10 @@ final class JetStreamAssetMeters {
     private Set<StreamKey> streams = Set.of();
     private Set<ConsumerKey> consumers = Set.of();
 
-    /** @param survey the newest survey at the time a meter is read */
-    JetStreamAssetMeters(MeterRegistry registry, Supplier<JetStreamStats> survey) {
+    /** @param stats the newest survey at the time a meter is read */
+    JetStreamAssetMeters(MeterRegistry registry, Supplier<JetStreamStats> stats) {
         this.registry = registry;
-        this.survey = survey;
+        this.stats = stats;
         add(ofAccounts, "account.streams", "Streams of an account", Sums::streams);
         add(ofAccounts, "account.consumers", "Consumers of an account", Sums::consumers);
         add(ofAccounts, "account.messages", "Messages of an account", Sums::messages);
@@ -99,7 +99,7 @@ final class JetStreamAssetMeters {
                 rows.add(MultiGauge.Row.of(
                         tags.apply(key),
                         key,
-                        each -> read(kind.apply(survey.get()).get(each), figure.value)));
+                        each -> read(kind.apply(stats.get()).get(each), figure.value)));
             }
             figure.gauge.register(rows);
         }

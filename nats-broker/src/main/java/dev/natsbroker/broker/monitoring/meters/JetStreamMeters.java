@@ -40,7 +40,7 @@ final class JetStreamMeters implements AutoCloseable {
     private final JetStreamAssetMeters assets;
     private final List<Meter> meters = new ArrayList<>();
     private final ReentrantLock looking = new ReentrantLock();
-    private volatile JetStreamStats survey = JetStreamStats.NONE;
+    private volatile JetStreamStats stats = JetStreamStats.NONE;
     private volatile Instant lookedAt = Instant.MIN;
     private volatile @Nullable ClusterFigures cluster;
     private volatile boolean closed;
@@ -163,7 +163,7 @@ final class JetStreamMeters implements AutoCloseable {
                 looking.unlock();
             }
         }
-        return survey;
+        return stats;
     }
 
     private ClusterFigures currentCluster() {
@@ -180,9 +180,9 @@ final class JetStreamMeters implements AutoCloseable {
     private void look() {
         if (isStale()) {
             lookedAt = broker.now(); // first: what is registered below may be read at once
-            survey = JetStreamStats.of(view, options, survey);
+            stats = JetStreamStats.of(view, options, stats);
             cluster = new LaneInquiry().cluster(view);
-            assets.show(survey);
+            assets.show(stats);
         }
     }
 
@@ -192,8 +192,8 @@ final class JetStreamMeters implements AutoCloseable {
         closed = true;
         looking.lock();
         try {
-            survey = JetStreamStats.NONE;
-            assets.show(survey);
+            stats = JetStreamStats.NONE;
+            assets.show(stats);
             meters.forEach(registry::remove);
         } finally {
             looking.unlock();

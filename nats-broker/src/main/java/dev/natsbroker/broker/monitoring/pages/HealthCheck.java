@@ -88,8 +88,8 @@ public final class HealthCheck {
     }
 
     private List<JetStreamProblem> ofMemory() {
-        String trouble = view.memoryTrouble();
-        return trouble == null ? List.of() : List.of(JetStreamProblem.ofServer(trouble, ""));
+        String problem = view.memoryTrouble();
+        return problem == null ? List.of() : List.of(JetStreamProblem.ofServer(problem, ""));
     }
 
     /** What is asked for in particular; empty for all. */

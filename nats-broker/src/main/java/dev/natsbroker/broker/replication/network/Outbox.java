@@ -31,7 +31,7 @@ final class Outbox {
     private final Sender sender;
     private final String address;
     private final long channel;
-    private final PeerLinks ways;
+    private final PeerLinks peerLinks;
     private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicBoolean isServed = new AtomicBoolean();
@@ -44,7 +44,7 @@ final class Outbox {
         this.sender = sender;
         this.address = address;
         this.channel = sender.channels().incrementAndGet();
-        this.ways = new PeerLinks(sender.account().interest(), address);
+        this.peerLinks = new PeerLinks(sender.account().interest(), address);
         this.loop = sender.firstLoop();
     }
 
@@ -68,15 +68,15 @@ final class Outbox {
     }
 
     private void serve() {
-        loop = ways.loopOr(loop);
+        loop = peerLinks.loopOr(loop);
         if (!loop.isCurrent()) {
             loop.tryExecute(this::serve);
             return;
         }
-        long room = Math.min(ways.roomBytes(), TURN_BYTES);
-        if (room <= 0) {
+        long space = Math.min(peerLinks.spaceBytes(), TURN_BYTES);
+        if (space <= 0) {
             loop.schedule(this::serve, 1, TimeUnit.MILLISECONDS);
-        } else if (publish((int) room)) {
+        } else if (publish((int) space)) {
             isServed.set(false);
             callLoop();
         } else {
@@ -85,8 +85,8 @@ final class Outbox {
     }
 
     /** Returns whether the room was enough for everything. */
-    private boolean publish(int room) {
-        int left = room;
+    private boolean publish(int space) {
+        int left = space;
         while (left > 0 && !waiting.isEmpty()) {
             left -= publishPiece(waiting.element(), Math.min(left, PIECE_BYTES));
         }

@@ -37,12 +37,12 @@ final class PeerLinks {
     }
 
     /** The room on the best link, so that one server that hangs holds up no broadcast. Without a link everything may be lost at once. */
-    long roomBytes() {
-        long room = links().isEmpty() ? Long.MAX_VALUE : 0;
+    long spaceBytes() {
+        long space = links().isEmpty() ? Long.MAX_VALUE : 0;
         for (OutboundLink link : links) {
-            room = Math.max(room, link.roomBytes());
+            space = Math.max(space, link.spaceBytes());
         }
-        return room;
+        return space;
     }
 
     private List<OutboundLink> links() {

@@ -18,8 +18,10 @@ class GossipTest {
             '',                                 10.9.9.9,        6222
             """)
     void shouldConnectToTheAdvertisedAddress(String advertised, String host, int port) {
-        PeerHandshake told =
-                PeerHandshake.empty().with("host", "10.9.9.9").with("port", 6222).with("ip", advertised);
+        PeerHandshake told = PeerHandshake.empty()
+                .with("host", "10.9.9.9")
+                .with("port", 6222)
+                .with("ip", advertised);
 
         RouteRequest request = Gossip.request(told, null);
 

@@ -84,7 +84,7 @@ final class TestHost implements StreamHost {
     }
 
     @Override
-    public @Nullable Refusal roomFor(boolean memory, long bytes) {
-        return account.resources().roomFor(memory, bytes, 1);
+    public @Nullable Refusal spaceFor(boolean memory, long bytes) {
+        return account.resources().spaceFor(memory, bytes, 1);
     }
 }

@@ -41,7 +41,11 @@ class EvacuationTest {
     @Test
     void shouldReadAStreamOfAnOlderCatalog() {
         StreamRecord stream = new StreamRecord(
-                "A", Instant.EPOCH, StreamConfig.builder().name("s").build(), new Assignment(1, 0, List.of("S1")), null);
+                "A",
+                Instant.EPOCH,
+                StreamConfig.builder().name("s").build(),
+                new Assignment(1, 0, List.of("S1")),
+                null);
         String older = new String(Codec.encode(stream), StandardCharsets.UTF_8).replace(",\"evacuated\":[]", "");
 
         StreamRecord read = Codec.decode(ByteBuffer.wrap(older.getBytes(StandardCharsets.UTF_8)), StreamRecord.class);

@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Test;
 
 class ReplicaRankTest {
 
-    private static ReplicaRank standing(
+    private static ReplicaRank rank(
             String server, Set<String> voters, boolean isComplete, LogPosition last, long committed) {
         return new ReplicaRank(
                 server, "store", "group", voters, false, false, true, isComplete, last, committed, committed);
     }
 
     private static boolean hasLostLog(Set<String> voters, LogPosition last, long committed) {
-        return standing("B", voters, true, last, committed).hasLostLog();
+        return rank("B", voters, true, last, committed).hasLostLog();
     }
 
     @Test
@@ -38,9 +38,9 @@ class ReplicaRankTest {
 
     @Test
     void shouldNotCoverAReplicaThatHasAppliedMoreThanItsLogHolds() {
-        ReplicaRank voter = standing("A", Set.of("A", "B"), true, new LogPosition(1, 8), 7);
-        ReplicaRank level = standing("B", Set.of("A"), true, LogPosition.START, 8);
-        ReplicaRank ahead = standing("B", Set.of("A"), true, LogPosition.START, 9);
+        ReplicaRank voter = rank("A", Set.of("A", "B"), true, new LogPosition(1, 8), 7);
+        ReplicaRank level = rank("B", Set.of("A"), true, LogPosition.START, 8);
+        ReplicaRank ahead = rank("B", Set.of("A"), true, LogPosition.START, 9);
 
         assertThat(voter.covers(List.of(voter, level))).isTrue();
         assertThat(voter.isRivalledBy(level)).isFalse();
@@ -52,11 +52,11 @@ class ReplicaRankTest {
     void shouldPreferAVoterThenTheLaterLogThenCompleteStreams() {
         Set<String> voters = Set.of("A", "B", "C", "D");
         List<ReplicaRank> worstFirst = List.of(
-                standing("E", voters, true, new LogPosition(3, 90), 5),
-                standing("A", voters, true, new LogPosition(1, 20), 5),
-                standing("B", voters, true, new LogPosition(2, 10), 5),
-                standing("C", voters, false, new LogPosition(2, 11), 5),
-                standing("D", voters, true, new LogPosition(2, 11), 5));
+                rank("E", voters, true, new LogPosition(3, 90), 5),
+                rank("A", voters, true, new LogPosition(1, 20), 5),
+                rank("B", voters, true, new LogPosition(2, 10), 5),
+                rank("C", voters, false, new LogPosition(2, 11), 5),
+                rank("D", voters, true, new LogPosition(2, 11), 5));
 
         assertThat(worstFirst).isSortedAccordingTo(ReplicaRank.BY_WORTH);
     }

@@ -113,7 +113,7 @@ class DiskFullAtAnyMomentTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldAnswerMakeRoomAndGoOn(boolean syncAlways) throws IOException {
+    void shouldAnswerMakeSpaceAndGoOn(boolean syncAlways) throws IOException {
         boolean filled = true;
         for (int moment = 0; filled; moment += 1 + moment / 20) {
             prepare(syncAlways);

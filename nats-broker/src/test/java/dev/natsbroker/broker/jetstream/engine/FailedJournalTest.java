@@ -137,8 +137,8 @@ class FailedJournalTest {
 
     /** What such a file system has kept nobody knows, so that the store must stop as on a broken disk; but the way out is another one. */
     @Test
-    void shouldSayWhatToDoWhenOnlyTheForceTellsThatThereWasNoRoom() throws IOException {
-        disk.failForceForWantOfRoom(1);
+    void shouldSayWhatToDoWhenOnlyTheForceTellsThatThereWasNoSpace() throws IOException {
+        disk.failForceForWantOfSpace(1);
 
         String answer = ask("s", "3");
 

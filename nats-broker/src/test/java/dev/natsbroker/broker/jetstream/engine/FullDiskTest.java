@@ -82,7 +82,7 @@ class FullDiskTest {
         }
     }
 
-    private void requireRoom(long before, long bytes) {
+    private void requireSpace(long before, long bytes) {
         letTimePass(10);
         assertThat(disk.usedBytes()).isLessThan(before - bytes);
         assertThat(ask("C", PAYLOAD)).contains("\"seq\":");
@@ -120,28 +120,28 @@ class FullDiskTest {
     }
 
     @Test
-    void shouldGetRoomFromAPurge() {
+    void shouldGetSpaceFromAPurge() {
         long before = disk.usedBytes();
         assertThat(server.log).anyMatch(line -> line.startsWith("WARN") && line.contains("disk of the store is full"));
 
         assertThat(ask("$JS.API.STREAM.PURGE.B", "")).contains("\"purged\":500");
 
-        requireRoom(before, 300_000);
+        requireSpace(before, 300_000);
         assertThat(server.log).last().asString().startsWith("INFO").contains("has space again");
     }
 
     @Test
-    void shouldGetRoomFromAPartialPurge() {
+    void shouldGetSpaceFromAPartialPurge() {
         long before = disk.usedBytes();
 
         assertThat(ask("$JS.API.STREAM.PURGE.B", "{\"keep\":10}")).contains("\"purged\":490");
 
-        requireRoom(before, 300_000);
+        requireSpace(before, 300_000);
         assertThat(messages("B")).isEqualTo(10);
     }
 
     @Test
-    void shouldGetRoomFromDeletedMessages() {
+    void shouldGetSpaceFromDeletedMessages() {
         long before = disk.usedBytes();
 
         for (int sequence = 1; sequence < 500; sequence += sequence % 20 == 19 ? 2 : 1) {
@@ -149,26 +149,26 @@ class FullDiskTest {
                     .contains("true");
         }
 
-        requireRoom(before, 200_000);
+        requireSpace(before, 200_000);
     }
 
     @Test
-    void shouldGetRoomFromADeletedStream() {
+    void shouldGetSpaceFromADeletedStream() {
         long before = disk.usedBytes();
 
         assertThat(ask("$JS.API.STREAM.DELETE.A", "")).contains("true");
 
-        requireRoom(before, 300_000);
+        requireSpace(before, 300_000);
     }
 
     @Test
-    void shouldGetRoomFromLimits() {
+    void shouldGetSpaceFromLimits() {
         long before = disk.usedBytes();
 
         assertThat(ask("$JS.API.STREAM.UPDATE.A", config("A", ",\"max_msgs\":20")))
                 .contains("\"messages\":20");
 
-        requireRoom(before, 300_000);
+        requireSpace(before, 300_000);
         assertThat(last("A")).isEqualTo(500);
     }
 

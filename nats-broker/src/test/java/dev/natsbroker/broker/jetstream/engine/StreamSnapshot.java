@@ -184,9 +184,9 @@ record StreamSnapshot(
                 after.messages.headMap(last, true).entrySet()) {
             boolean isMissing = !messages.containsKey(message.getKey())
                     && !now.mayBeTooOld(message.getKey(), message.getValue(), config);
-            boolean hasMadeRoom =
+            boolean hasMadeSpace =
                     last > end && messages.headMap(message.getKey()).isEmpty();
-            if (isMissing && !hasMadeRoom) {
+            if (isMissing && !hasMadeSpace) {
                 return "it has lost " + message;
             }
         }

@@ -252,7 +252,7 @@ class JournalTest {
     }
 
     @Test
-    void shouldWaitForRoomOnAFullDisk() throws IOException {
+    void shouldWaitForSpaceOnAFullDisk() throws IOException {
         JournalRig rig = new JournalRig(1);
         long before = rig.appendDurably(1, 10);
         rig.disk.capacity(rig.disk.usedBytes());
@@ -275,7 +275,7 @@ class JournalTest {
     }
 
     @Test
-    void shouldTryOnceARetryDelayWhatTheSyncThreadFoundNoRoomFor() throws IOException {
+    void shouldTryOnceARetryDelayWhatTheSyncThreadFoundNoSpaceFor() throws IOException {
         JournalRig rig = new JournalRig(1);
         rig.appendDurably(1, 10);
         rig.disk.capacity(rig.disk.usedBytes());
@@ -301,7 +301,7 @@ class JournalTest {
     }
 
     @Test
-    void shouldTellWhatIsDurableBeforeABlockThatFoundNoRoom() throws IOException {
+    void shouldTellWhatIsDurableBeforeABlockThatFoundNoSpace() throws IOException {
         JournalRig rig = new JournalRig(1, JournalOptions.DEFAULTS);
         rig.append(1, 1 << 20);
         long first = rig.append(1, 1 << 20);
@@ -345,7 +345,7 @@ class JournalTest {
     }
 
     @Test
-    void shouldTryACheckpointAgainThatFoundNoRoom() throws IOException {
+    void shouldTryACheckpointAgainThatFoundNoSpace() throws IOException {
         JournalRig rig = new JournalRig(1);
         rig.appendDurably(1, 10);
         rig.disk.capacity(0);

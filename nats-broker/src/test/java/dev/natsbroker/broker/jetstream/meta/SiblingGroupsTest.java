@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SiblingGroupsTest {
     private final Catalog catalog = new Catalog();
-    private final LivePeers roster = new LivePeers(new StoppedPace());
+    private final LivePeers livePeers = new LivePeers(new StoppedPace());
 
     private static final class StoppedPace implements ClusterClock {
         @Override
@@ -43,7 +43,7 @@ class SiblingGroupsTest {
         change.servers().add(new ServerRecord("a", profile(stored), false));
         catalog.apply(change);
         if (heard != null) {
-            roster.heard(
+            livePeers.heard(
                     "a",
                     new Heartbeat(
                             profile(heard),
@@ -58,8 +58,12 @@ class SiblingGroupsTest {
                             RecoveryStatus.NONE));
         }
         StreamRecord stream = new StreamRecord(
-                "A", Instant.EPOCH, StreamConfig.builder().name("s").build(), new Assignment(1, 1, List.of("a", "b")), null);
+                "A",
+                Instant.EPOCH,
+                StreamConfig.builder().name("s").build(),
+                new Assignment(1, 1, List.of("a", "b")),
+                null);
 
-        assertThat(new SiblingGroups(catalog, roster, stream).areReachable()).isEqualTo(expected);
+        assertThat(new SiblingGroups(catalog, livePeers, stream).areReachable()).isEqualTo(expected);
     }
 }

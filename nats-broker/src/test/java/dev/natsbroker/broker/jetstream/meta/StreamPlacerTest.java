@@ -23,14 +23,14 @@ import org.junit.jupiter.api.Test;
 class StreamPlacerTest {
 
     private final Catalog catalog = new Catalog();
-    private final LivePeers roster = new LivePeers(new StoppedPace());
+    private final LivePeers livePeers = new LivePeers(new StoppedPace());
 
     private void add(String name, boolean isOnline, String... tags) {
         ServerProfile profile = new ServerProfile("store", "C", List.of(tags), 1_000, 1_000);
         CatalogChange change = CatalogChange.empty(catalog.revision() + 1);
         change.servers().add(new ServerRecord(name, profile, false));
         catalog.apply(change);
-        roster.heard(
+        livePeers.heard(
                 name,
                 new Heartbeat(
                         profile,
@@ -52,11 +52,17 @@ class StreamPlacerTest {
                 .numReplicas(replicas)
                 .maxBytes(bytes)
                 .build();
-        Assignment site = new StreamPlacer(catalog, roster, uniqueTag, "A", config, new PlacementRequest("C", true, List.of(), Set.of()))
+        Assignment assignment = new StreamPlacer(
+                        catalog,
+                        livePeers,
+                        uniqueTag,
+                        "A",
+                        config,
+                        new PlacementRequest("C", true, List.of(), Set.of()))
                 .place(change);
-        change.streams().add(new StreamRecord("A", Instant.EPOCH, config, site, null));
+        change.streams().add(new StreamRecord("A", Instant.EPOCH, config, assignment, null));
         catalog.apply(change);
-        return site.servers();
+        return assignment.servers();
     }
 
     @Test
@@ -69,7 +75,8 @@ class StreamPlacerTest {
                 .extracting(GroupRecord::firstLeader)
                 .containsExactlyInAnyOrder("a", "b", "c");
         assertThat(catalog.streams().stream()
-                        .collect(Collectors.groupingBy(stream -> stream.site().group(), Collectors.counting()))
+                        .collect(Collectors.groupingBy(
+                                stream -> stream.assignment().group(), Collectors.counting()))
                         .values())
                 .containsOnly(30L);
     }
@@ -85,7 +92,7 @@ class StreamPlacerTest {
                     .filteredOn(group -> group.servers().contains(server))
                     .hasSizeLessThanOrEqualTo(12);
             assertThat(catalog.streams())
-                    .filteredOn(stream -> stream.site().servers().contains(server))
+                    .filteredOn(stream -> stream.assignment().servers().contains(server))
                     .hasSizeBetween(100, 170);
         });
     }

@@ -11,42 +11,42 @@ class ReplicaProblemsTest implements ServerLog {
     private static final String REPLICA = " JetStream: this server's replica of group 7 ";
 
     private final List<String> lines = new ArrayList<>();
-    private final ReplicaProblems trouble = new ReplicaProblems(this, "7");
+    private final ReplicaProblems problem = new ReplicaProblems(this, "7");
 
     @Test
     void shouldWarnOnceOfAProblemThatRepeats() {
-        trouble.report("has failed", 10);
-        trouble.report("has failed", 11);
-        trouble.report("is damaged", 11);
+        problem.report("has failed", 10);
+        problem.report("has failed", 11);
+        problem.report("is damaged", 11);
 
         assertThat(lines).containsExactly("WARN" + REPLICA + "has failed", "WARN" + REPLICA + "is damaged");
     }
 
     @Test
     void shouldLastUntilTheStateHasCaughtUp() {
-        trouble.report("has failed", 10);
+        problem.report("has failed", 10);
 
-        trouble.reached(9);
+        problem.reached(9);
 
-        assertThat(trouble.problem()).isEqualTo("has failed");
+        assertThat(problem.problem()).isEqualTo("has failed");
     }
 
     @Test
     void shouldSayOnceThatItIsOver() {
-        trouble.report("has failed", 10);
+        problem.report("has failed", 10);
 
-        trouble.reached(10);
-        trouble.reached(11);
+        problem.reached(10);
+        problem.reached(11);
 
-        assertThat(trouble.problem()).isNull();
+        assertThat(problem.problem()).isNull();
         assertThat(lines).containsExactly("WARN" + REPLICA + "has failed", "INFO" + REPLICA + "works again");
     }
 
     @Test
     void shouldNotWarnWhileTheReplicaCloses() {
-        trouble.silence();
+        problem.silence();
 
-        trouble.report("has failed", 10);
+        problem.report("has failed", 10);
 
         assertThat(lines).isEmpty();
     }

@@ -66,7 +66,7 @@ class AdoptionTest {
             return false;
         }
         long adopted = node.member().meta().catalog().streams().stream()
-                .filter(stream -> stream.site().servers().contains(server))
+                .filter(stream -> stream.assignment().servers().contains(server))
                 .count();
         return adopted > 0 && adopted < STREAMS / 3;
     }

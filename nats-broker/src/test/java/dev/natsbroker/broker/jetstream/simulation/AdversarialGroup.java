@@ -54,15 +54,15 @@ final class AdversarialGroup {
     private long committedAt;
     private long proposedAt;
 
-    AdversarialGroup(World world, Set<String> founders) {
+    AdversarialGroup(World world, Set<String> initialMembers) {
         this.world = world;
-        this.voters = new TreeSet<>(founders);
+        this.voters = new TreeSet<>(initialMembers);
         tick();
     }
 
-    ReplicatedLog open(SimulatedServer server, Set<String> founders, ReplicatedLog.Listener listener) {
+    ReplicatedLog open(SimulatedServer server, Set<String> initialMembers, ReplicatedLog.Listener listener) {
         Member member = new Member(server, listener, disks.computeIfAbsent(server.name, name -> new Stored()));
-        member.admitted = founders;
+        member.admitted = initialMembers;
         members.put(server.name, member);
         return member;
     }
@@ -303,7 +303,7 @@ final class AdversarialGroup {
         }
 
         @Override
-        public CompletableFuture<Void> handOver(String name) {
+        public CompletableFuture<Void> transferLeadership(String name) {
             CompletableFuture<Void> done = new CompletableFuture<>();
             world.at(world.soon(20), () -> {
                 if (leader == this && mayLead(members.get(name)) && world.random.nextInt(8) > 0) {

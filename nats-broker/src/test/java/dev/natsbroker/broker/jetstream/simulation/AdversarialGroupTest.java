@@ -35,14 +35,14 @@ class AdversarialGroupTest extends ReplicatedLogContract<LogOwner, AdversarialGr
     static final class Group extends GroupOfLogs<LogOwner> {
 
         private final World world;
-        private final Set<String> founders;
+        private final Set<String> initialMembers;
         private final AdversarialGroup logs;
 
-        Group(World world, Set<String> founders) {
+        Group(World world, Set<String> initialMembers) {
             this.world = world;
-            this.founders = founders;
-            this.logs = new AdversarialGroup(world, founders);
-            founders.forEach(this::add);
+            this.initialMembers = initialMembers;
+            this.logs = new AdversarialGroup(world, initialMembers);
+            initialMembers.forEach(this::add);
         }
 
         @Override
@@ -55,7 +55,7 @@ class AdversarialGroupTest extends ReplicatedLogContract<LogOwner, AdversarialGr
         }
 
         private void open(LogOwner member) {
-            member.open(invariants, listener -> logs.open(world.servers.get(member.name), founders, listener));
+            member.open(invariants, listener -> logs.open(world.servers.get(member.name), initialMembers, listener));
         }
 
         @Override

@@ -114,7 +114,8 @@ final class ClusterSimulation {
         Consensus consensus = new Consensus() {
             @Override
             public ReplicatedLog open(Membership membership, ReplicatedLog.Listener listener) {
-                return groupOf(membership).open(server, membership.founders().keySet(), listener);
+                return groupOf(membership)
+                        .open(server, membership.initialMembers().keySet(), listener);
             }
 
             @Override
@@ -150,9 +151,9 @@ final class ClusterSimulation {
                 membership.group(),
                 group -> new AdversarialGroup(
                         world,
-                        membership.founders().containsValue("")
+                        membership.initialMembers().containsValue("")
                                 ? Set.of()
-                                : membership.founders().keySet()));
+                                : membership.initialMembers().keySet()));
     }
 
     private void disturb(SimulatedServer server, Ledger ledger) {

@@ -159,7 +159,7 @@ class FollowerGetTest {
     }
 
     @Test
-    void shouldRefuseWhatItHasNoRoomForAndAnswerTheRest() {
+    void shouldRefuseWhatItHasNoSpaceForAndAnswerTheRest() {
         String large = "{'seq':1}" + " ".repeat(1_000_000);
         leader.losesCalls = true;
 

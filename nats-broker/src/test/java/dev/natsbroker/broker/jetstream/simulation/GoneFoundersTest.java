@@ -16,12 +16,12 @@ class GoneFoundersTest {
 
     @Test
     void shouldGiveANewServerItsCopy() {
-        List<SimulatedServer> founders = List.copyOf(cluster.world.servers.values());
-        for (int i = 0; i <= founders.size(); i++) {
+        List<SimulatedServer> initialMembers = List.copyOf(cluster.world.servers.values());
+        for (int i = 0; i <= initialMembers.size(); i++) {
             cluster.start("T" + i, new SimulatedDisk(i));
         }
         cluster.world.runFor(SETTLING);
-        founders.forEach(SimulatedServer::kill);
+        initialMembers.forEach(SimulatedServer::kill);
 
         cluster.start("new", new SimulatedDisk(1));
         cluster.world.runFor(Duration.ofSeconds(20));

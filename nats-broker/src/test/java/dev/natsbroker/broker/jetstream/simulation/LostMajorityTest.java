@@ -53,7 +53,7 @@ class LostMajorityTest {
     private List<String> fill(String name, int replicas) {
         client.insist("STREAM.CREATE." + name, config(name, replicas), any -> true);
         IntStream.rangeClosed(1, 3).forEach(sequence -> publish(name, sequence));
-        return siteOf(name).servers();
+        return assignmentOf(name).servers();
     }
 
     /** Makes streams until one shares the group of {@code stream}. */
@@ -61,15 +61,15 @@ class LostMajorityTest {
         return IntStream.range(0, 40)
                 .mapToObj(i -> "other" + i)
                 .filter(name -> !fill(name, replicas).isEmpty()
-                        && siteOf(name).group() == siteOf(stream).group())
+                        && assignmentOf(name).group() == assignmentOf(stream).group())
                 .findFirst()
                 .orElseThrow();
     }
 
     /** Steps a stream that has a neighbour down until it lies in another group. */
     private void moveToSibling(String stream) {
-        long group = siteOf(stream).group();
-        for (int i = 0; siteOf(stream).group() == group; i++) {
+        long group = assignmentOf(stream).group();
+        for (int i = 0; assignmentOf(stream).group() == group; i++) {
             assertThat(i).as("step-downs").isLessThan(20);
             client.order("STREAM.LEADER.STEPDOWN." + stream, "");
             world.runFor(Duration.ofSeconds(3));
@@ -92,7 +92,7 @@ class LostMajorityTest {
     private void remove(String server) {
         metaLeader()
                 .ask(node -> node.member()
-                        .upkeep()
+                        .maintenance()
                         .remove(node.member().meta().catalog().servers().get(server)));
     }
 
@@ -104,13 +104,13 @@ class LostMajorityTest {
         world.after(Duration.ofMillis(500), Runnable::run, () -> hearOldVersion(listener));
     }
 
-    private Assignment siteOf(String name) {
+    private Assignment assignmentOf(String name) {
         return metaLeader()
                 .ask(node -> CompletableFuture.completedFuture(node.member()
                         .meta()
                         .catalog()
                         .require(new StreamKey("A", name))
-                        .site()));
+                        .assignment()));
     }
 
     private void publish(String stream, int sequence) {
@@ -295,8 +295,8 @@ class LostMajorityTest {
         publish("s", 5);
         publish(neighbour, 4);
         cluster.awaitHealth();
-        assertThat(siteOf(neighbour).servers()).isEqualTo(servers);
-        assertThat(siteOf("s").servers()).containsExactly(servers.get(0));
+        assertThat(assignmentOf(neighbour).servers()).isEqualTo(servers);
+        assertThat(assignmentOf("s").servers()).containsExactly(servers.get(0));
         expectMessages("s", 5);
         expectMessages(neighbour, 4);
     }
@@ -317,7 +317,7 @@ class LostMajorityTest {
     void shouldContinueFromTheLastServerAndSetAsideWhatReturns(long seed) {
         found(seed, 3);
         fill("s", 3);
-        String oldReplica = ".*/" + siteOf("s").group() + "(\\.set-aside)?/data/.*";
+        String oldReplica = ".*/" + assignmentOf("s").group() + "(\\.set-aside)?/data/.*";
         world.runFor(Duration.ofSeconds(2));
         kill("S1");
         publish("s", 4);
@@ -402,7 +402,7 @@ class LostMajorityTest {
         publish("s", 4);
         cluster.world.servers.keySet().removeAll(List.of("S1", "S2", "S3"));
         cluster.awaitHealth();
-        assertThat(siteOf("s").servers()).containsExactly("S4", "S5");
+        assertThat(assignmentOf("s").servers()).containsExactly("S4", "S5");
     }
 
     @Test
@@ -451,7 +451,7 @@ class LostMajorityTest {
         found(1, 5);
         assertThat(fill("s", 3)).containsExactly("S1", "S2", "S3");
         String neighbour = neighbourOf("s", 3);
-        String oldCopy = ".*/data/" + siteOf("s").copy() + "/.*\\.seg";
+        String oldCopy = ".*/data/" + assignmentOf("s").copy() + "/.*\\.seg";
         world.runFor(UNTIL_CHECKPOINT);
         kill("S1");
         moveToSibling("s");
@@ -483,7 +483,7 @@ class LostMajorityTest {
         rescueStream(false);
         world.runFor(Duration.ofSeconds(20));
 
-        assertThat(siteOf("s").servers()).containsExactly(servers.get(0));
+        assertThat(assignmentOf("s").servers()).containsExactly(servers.get(0));
     }
 
     @ParameterizedTest

@@ -161,7 +161,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                         consensus,
                         world,
                         world.any(world.checkpointBytes),
-                        () -> surroundings(expected),
+                        () -> topology(expected),
                         List::of,
                         unknown -> {},
                         (in, advisory) -> {}));
@@ -207,7 +207,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         return new StorageParts(JOURNAL, SMALL_FILES, sync, background, UnaryOperator.identity(), () -> {});
     }
 
-    private Topology surroundings(int expected) {
+    private Topology topology(int expected) {
         Set<String> connected = world.servers.values().stream()
                 .filter(other -> world.connects(this, other))
                 .map(other -> other.name)
@@ -231,7 +231,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
 
     boolean missesLeaderOf(String stream) {
         StreamRecord known = node.member().meta().catalog().find(new StreamKey(account.name(), stream));
-        return known != null && leaders.isMissed(known.site().group(), pausedFrom, pausedUntil);
+        return known != null && leaders.isMissed(known.assignment().group(), pausedFrom, pausedUntil);
     }
 
     void pause(long nanos) {

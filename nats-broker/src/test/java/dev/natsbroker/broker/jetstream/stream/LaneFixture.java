@@ -301,7 +301,7 @@ public final class LaneFixture implements AutoCloseable {
         }
 
         @Override
-        public @Nullable Refusal roomFor(boolean memory, long bytes) {
+        public @Nullable Refusal spaceFor(boolean memory, long bytes) {
             return refusal;
         }
     }

@@ -357,7 +357,7 @@ class PublishTest {
     }
 
     @Test
-    void shouldRefuseForWantOfRoomWhileOthersWaitForTheDevice() {
+    void shouldRefuseForWantOfSpaceWhileOthersWaitForTheDevice() {
         try (var s = new StreamFixture(c -> c.storage(StorageType.FILE))) {
             s.publish("s.1", "waits");
             s.diskFull(true);
@@ -471,7 +471,7 @@ class PublishTest {
     }
 
     @Test
-    void shouldRefuseForLackOfRoom() {
+    void shouldRefuseForLackOfSpace() {
         try (var s = new StreamFixture(c -> c.maxMsgSize(10))) {
             s.lane().refuse(StreamHost.Refusal.ACCOUNT);
             assertThat(s.publish("s.1", "x")).isEqualTo(error(400, 10002, "resource limits exceeded for account"));

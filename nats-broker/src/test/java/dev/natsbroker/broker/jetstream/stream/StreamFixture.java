@@ -39,7 +39,7 @@ public final class StreamFixture implements AutoCloseable {
     private Stream stream;
     private long position;
     private final List<String> logged = new CopyOnWriteArrayList<>();
-    private int room = Integer.MAX_VALUE;
+    private int space = Integer.MAX_VALUE;
 
     /** A stream in memory. */
     public StreamFixture(UnaryOperator<StreamConfigBuilder> change) {
@@ -83,7 +83,7 @@ public final class StreamFixture implements AutoCloseable {
                     if (method.getName().equals("position")) {
                         return position;
                     }
-                    if (method.getName().equals("append") && room-- <= 0) {
+                    if (method.getName().equals("append") && space-- <= 0) {
                         throw new StoreFullException("full", new IOException("no space left on device"));
                     }
                     if (LOGGED.contains(method.getName())) {
@@ -130,12 +130,12 @@ public final class StreamFixture implements AutoCloseable {
     }
 
     public void diskFull(boolean isFull) {
-        room = isFull ? 0 : Integer.MAX_VALUE;
+        space = isFull ? 0 : Integer.MAX_VALUE;
     }
 
     /** The device has room for so many messages. */
     public void diskFullAfter(int messages) {
-        room = messages;
+        space = messages;
     }
 
     /** Publishes and returns the acknowledgement's payload, empty if none came. */

@@ -40,9 +40,9 @@ class LogStoreTest {
 
     private static void append(LogStore store, long term, int count) throws IOException {
         for (int i = 0; i < count; i++) {
-            store.append(entry(term, store.outline().last().index() + 1));
+            store.append(entry(term, store.logIndex().last().index() + 1));
         }
-        while (store.durable() < store.outline().last().index()) {
+        while (store.durable() < store.logIndex().last().index()) {
             store.sync();
         }
     }
@@ -99,7 +99,7 @@ class LogStoreTest {
         LogIndex before;
         Vote voted;
         do {
-            before = store.outline();
+            before = store.logIndex();
             voted = store.vote();
             change(store, random);
         } while (!disk.isImageTaken());
@@ -107,12 +107,12 @@ class LogStoreTest {
         disk.offerUncached(random.nextBoolean());
         LogStore recovered = open();
         assertThat(recovered.vote()).isIn(voted, store.vote());
-        assertBetween(before, store.outline(), recovered);
+        assertBetween(before, store.logIndex(), recovered);
         return recovered;
     }
 
     private static void change(LogStore store, Random random) throws IOException {
-        LogIndex log = store.outline();
+        LogIndex log = store.logIndex();
         long any = random.nextLong(log.base().index(), log.last().index() + 1);
         long term = Math.max(log.last().term(), store.vote().term());
         switch (random.nextInt(12)) {
@@ -126,7 +126,7 @@ class LogStoreTest {
     }
 
     private static void assertBetween(LogIndex before, LogIndex after, LogStore recovered) throws IOException {
-        LogIndex found = recovered.outline();
+        LogIndex found = recovered.logIndex();
         LogIndex ofBase = found.base().equals(before.base()) ? before : after;
         assertThat(found.base()).isEqualTo(ofBase.base());
         for (long index = found.base().index() + 1; index <= found.last().index(); index++) {
@@ -205,7 +205,7 @@ class LogStoreTest {
 
         store.forget(50, 10_000);
 
-        LogBase base = open().outline().base();
+        LogBase base = open().logIndex().base();
         assertThat(base.index()).isBetween(20L, 45L);
         assertThat(base.members()).isEqualTo(entry(1, base.index() / 7 * 7));
         assertThatThrownBy(() -> open().read(base.index(), 59, 1)).isInstanceOf(CompactedException.class);

@@ -26,7 +26,7 @@ class RestrictedLogTest {
             store.advanceGeneration();
         }
         try (LogStore store = directory.open(Long.MAX_VALUE)) {
-            assertThat(store.outline().last().index()).isEqualTo(80);
+            assertThat(store.logIndex().last().index()).isEqualTo(80);
             assertThat(store.vote()).isEqualTo(new Vote(2, "other"));
         }
         directory.setAside();
@@ -36,7 +36,7 @@ class RestrictedLogTest {
     }
 
     private static void append(LogStore store, long term, long last) throws IOException {
-        for (long index = store.outline().last().index() + 1; index <= last; index++) {
+        for (long index = store.logIndex().last().index() + 1; index <= last; index++) {
             store.append(new Entry(term, index, 0, ByteBuffer.allocate(1000)));
             while (store.durable() < index) {
                 store.sync();

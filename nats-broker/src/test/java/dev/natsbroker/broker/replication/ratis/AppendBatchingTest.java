@@ -7,54 +7,54 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class AppendBatchingTest {
-    private final AppendBatching pace = new AppendBatching(0);
+    private final AppendBatching batching = new AppendBatching(0);
 
     @Test
     void shouldNotHoldTheFirstBlockAfterAQuietTime() {
-        pace.gather(1);
+        batching.gather(1);
 
-        assertThat(pace.isGathering(0)).isFalse();
+        assertThat(batching.isGathering(0)).isFalse();
     }
 
     @Test
     void shouldGatherForALimitedTimeAfterARequest() {
-        pace.sent(0);
-        pace.gather(1);
+        batching.sent(0);
+        batching.gather(1);
 
-        assertThat(pace.isGathering(AppendBatching.GATHER_NANOS - 1)).isTrue();
-        assertThat(pace.isGathering(AppendBatching.GATHER_NANOS)).isFalse();
+        assertThat(batching.isGathering(AppendBatching.GATHER_NANOS - 1)).isTrue();
+        assertThat(batching.isGathering(AppendBatching.GATHER_NANOS)).isFalse();
     }
 
     @Test
     void shouldGatherALimitedNumberOfBytes() {
-        pace.sent(0);
-        pace.gather(AppendBatching.GATHER_BYTES);
+        batching.sent(0);
+        batching.gather(AppendBatching.GATHER_BYTES);
 
-        assertThat(pace.isGathering(0)).isFalse();
+        assertThat(batching.isGathering(0)).isFalse();
     }
 
     @Test
     void shouldGatherSoFewBlocksThatTheFollowerStaysCurrent() {
-        pace.sent(0);
-        IntStream.range(0, ReplicaStatus.CURRENT_LAG_MAX / 2).forEach(block -> pace.gather(1));
+        batching.sent(0);
+        IntStream.range(0, ReplicaStatus.CURRENT_LAG_MAX / 2).forEach(block -> batching.gather(1));
 
-        assertThat(pace.isGathering(0)).isFalse();
+        assertThat(batching.isGathering(0)).isFalse();
     }
 
     @Test
     void shouldHoldNothingOnceItIsNeeded() {
-        pace.sent(0);
-        pace.gather(1);
-        pace.endGathering();
+        batching.sent(0);
+        batching.gather(1);
+        batching.endGathering();
 
-        assertThat(pace.isGathering(0)).isFalse();
+        assertThat(batching.isGathering(0)).isFalse();
     }
 
     @Test
     void shouldNotTakeOneSlowAnswerForTheUsualTime() {
-        IntStream.range(0, 50).forEach(answer -> pace.answered(1_000));
-        pace.answered(5_000);
+        IntStream.range(0, 50).forEach(answer -> batching.answered(1_000));
+        batching.answered(5_000);
 
-        assertThat(pace.usualNanos()).isBetween(1_500L, 2_000L);
+        assertThat(batching.usualNanos()).isBetween(1_500L, 2_000L);
     }
 }

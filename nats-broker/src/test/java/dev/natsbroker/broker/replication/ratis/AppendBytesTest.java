@@ -20,7 +20,14 @@ class AppendBytesTest {
     @Test
     void shouldKeepTheBytesOfARequest() {
         AppendEntries request = new AppendEntries(
-                9, 2, 5, 3, new LogPosition(8, 6), new LogPosition(7, 4), true, List.of(new Entry(9, 7, 10, bytes("cafe"))));
+                9,
+                2,
+                5,
+                3,
+                new LogPosition(8, 6),
+                new LogPosition(7, 4),
+                true,
+                List.of(new Entry(9, 7, 10, bytes("cafe"))));
         ByteBuffer pinned = bytes("""
                 0000000000000009 0000000000000002 0000000000000005 0000000000000003
                 0000000000000008 0000000000000006 0000000000000007 0000000000000004 01

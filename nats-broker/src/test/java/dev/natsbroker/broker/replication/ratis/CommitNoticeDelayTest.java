@@ -7,37 +7,37 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class CommitNoticeDelayTest {
-    private final CommitNoticeDelay pace = new CommitNoticeDelay();
+    private final CommitNoticeDelay batching = new CommitNoticeDelay();
 
     @Test
     void shouldOutlastALateAnswerWhileTheLogIsBusy() {
         long usual = MILLISECONDS.toNanos(3);
 
-        pace.busy(usual);
+        batching.busy(usual);
 
-        assertThat(pace.nanos()).isGreaterThan(3 * usual);
+        assertThat(batching.nanos()).isGreaterThan(3 * usual);
     }
 
     @Test
     void shouldNotTellMoreOftenForAQuickFollower() {
-        pace.busy(MICROSECONDS.toNanos(100));
+        batching.busy(MICROSECONDS.toNanos(100));
 
-        assertThat(pace.nanos()).isEqualTo(CommitNoticeDelay.QUIET_NANOS);
+        assertThat(batching.nanos()).isEqualTo(CommitNoticeDelay.QUIET_NANOS);
     }
 
     @Test
     void shouldNotWaitLongerThanBlocksAreGatheredIfNoFollowerAnswers() {
-        pace.busy(Long.MAX_VALUE);
+        batching.busy(Long.MAX_VALUE);
 
-        assertThat(pace.nanos()).isEqualTo(AppendBatching.GATHER_NANOS);
+        assertThat(batching.nanos()).isEqualTo(AppendBatching.GATHER_NANOS);
     }
 
     @Test
     void shouldTellSoonAgainWhenTheLogHasBecomeQuiet() {
-        pace.busy(MILLISECONDS.toNanos(3));
+        batching.busy(MILLISECONDS.toNanos(3));
 
-        pace.quiet();
+        batching.quiet();
 
-        assertThat(pace.nanos()).isEqualTo(CommitNoticeDelay.QUIET_NANOS);
+        assertThat(batching.nanos()).isEqualTo(CommitNoticeDelay.QUIET_NANOS);
     }
 }

@@ -47,7 +47,10 @@ class ProposalTest {
             assertThat(write(proposal)).isTrue();
         }
         CommittedBlocks read = Blocks.read(
-                (from, to, bytesMax) -> List.of(log.get((int) from)), LogPosition.START, log.size() - 1, Integer.MAX_VALUE);
+                (from, to, bytesMax) -> List.of(log.get((int) from)),
+                LogPosition.START,
+                log.size() - 1,
+                Integer.MAX_VALUE);
         assertThat(read.blocks()).containsExactly(ByteBuffer.wrap(block));
     }
 }

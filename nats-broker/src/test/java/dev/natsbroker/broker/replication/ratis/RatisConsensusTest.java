@@ -50,7 +50,7 @@ class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
 
         TestMember stranger = group.add("stranger");
 
-        assertThat(stranger.log.status().trouble()).contains("has not admitted this server");
+        assertThat(stranger.log.status().problem()).contains("has not admitted this server");
     }
 
     @Test
@@ -141,7 +141,7 @@ class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
 
         full.disk.capacity(full.disk.usedBytes());
         group.commit(large);
-        group.await("the trouble", () -> full.log.status().trouble() != null && !full.leads());
+        group.await("the trouble", () -> full.log.status().problem() != null && !full.leads());
         full.disk.capacity(1 << 30);
 
         group.awaitEverywhere("first", large);
@@ -254,7 +254,9 @@ class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
 
         try {
             group.await("its election", () -> {
-                group.members.stream().filter(TestMember::leads).forEach(leader -> leader.log.handOver(hanging.name));
+                group.members.stream()
+                        .filter(TestMember::leads)
+                        .forEach(leader -> leader.log.transferLeadership(hanging.name));
                 return hangs.get();
             });
             group.commit("last");
@@ -295,7 +297,7 @@ class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
     }
 
     @Test
-    void shouldElectALeaderWithAFounderThatWasAwayFromTheStart() {
+    void shouldElectALeaderWithAInitialMemberThatWasAwayFromTheStart() {
         group = new TestGroup(directory, 3, 2);
         group.commit("first");
         group.awaitBlocks(group.member(1), "first");

@@ -19,7 +19,7 @@ final class TestGroup extends GroupOfLogs<TestMember> {
     private static final Tuning TUNING = new Tuning(Duration.ofMillis(20), 16 << 10, 32 << 10);
 
     final MemoryNetwork network = new MemoryNetwork();
-    private final Map<String, String> founders = new HashMap<>();
+    private final Map<String, String> initialMembers = new HashMap<>();
     private final Path directory;
 
     /** Founds a group of the servers {@code s0}, {@code s1} and so on. */
@@ -31,7 +31,7 @@ final class TestGroup extends GroupOfLogs<TestMember> {
     TestGroup(Path directory, int size, int connected) {
         this.directory = directory;
         isolate(IntStream.range(connected, size).mapToObj(i -> "s" + i).toArray(String[]::new));
-        IntStream.range(0, size).forEach(i -> founders.put("s" + i, "store" + i));
+        IntStream.range(0, size).forEach(i -> initialMembers.put("s" + i, "store" + i));
         IntStream.range(0, size).forEach(i -> add("s" + i, true));
     }
 
@@ -40,10 +40,10 @@ final class TestGroup extends GroupOfLogs<TestMember> {
         return add(name, false);
     }
 
-    private TestMember add(String name, boolean isFounding) {
+    private TestMember add(String name, boolean isBootstrapping) {
         TestMember member = new TestMember(name, members.size());
         members.add(member);
-        open(member, isFounding);
+        open(member, isBootstrapping);
         return member;
     }
 
@@ -60,9 +60,10 @@ final class TestGroup extends GroupOfLogs<TestMember> {
         open(member, false);
     }
 
-    private void open(TestMember member, boolean isFounding) {
+    private void open(TestMember member, boolean isBootstrapping) {
         var consensus = new RatisConsensus(member.name, network.endOf(member.name), member, TUNING, member.disk);
-        var membership = new Membership("group", placeOf(member), founders, isFounding, "s0", member.checkpoint);
+        var membership =
+                new Membership("group", placeOf(member), initialMembers, isBootstrapping, "s0", member.checkpoint);
         member.open(invariants, listener -> {
             try {
                 return consensus.open(membership, listener);

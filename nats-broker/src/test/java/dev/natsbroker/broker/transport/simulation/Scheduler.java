@@ -107,8 +107,8 @@ public final class Scheduler {
     }
 
     /** Runs until {@code condition} holds or {@code patience} is over; returns whether it holds. */
-    public boolean runUntil(BooleanSupplier condition, Duration patience) {
-        long end = nanoTime() + patience.toNanos();
+    public boolean runUntil(BooleanSupplier condition, Duration timeout) {
+        long end = nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
             if (!step(end)) {
                 return false;

@@ -18,7 +18,7 @@ final class CheckpointCapture {
     private final StreamDescription description;
     private final Consumers consumers;
     private final MessageRemoval removal;
-    private final StreamExtras remembered;
+    private final StreamExtras extras;
     /** Files that the next checkpoint does not name any more. */
     private List<Path> obsolete = new ArrayList<>();
     /** The checksum of the copy of deletions that was written last. */
@@ -29,12 +29,12 @@ final class CheckpointCapture {
             StreamDescription description,
             Consumers consumers,
             MessageRemoval removal,
-            StreamExtras remembered) {
+            StreamExtras extras) {
         this.core = core;
         this.description = description;
         this.consumers = consumers;
         this.removal = removal;
-        this.remembered = remembered;
+        this.extras = extras;
     }
 
     /** Gathers everything; what cannot be written any more must not be forgotten by the journal: the work fails then, and the journal with it. */
@@ -75,7 +75,7 @@ final class CheckpointCapture {
         captureErasures(work);
         captureCompactions(work);
         captureConsumers(work, position);
-        remembered.capture(work);
+        extras.capture(work);
         if (core.damage.isDirty()) {
             work.lostFile = new StoreCheckpoint.NewFile(core.files.lost(), core.damage.capture(core.asset));
         }
@@ -109,7 +109,7 @@ final class CheckpointCapture {
     }
 
     /** Whether a checkpoint deletes files, or begins to. */
-    boolean wouldFreeRoom() {
+    boolean wouldFreeSpace() {
         return !obsolete.isEmpty() || core.segments.all().stream().anyMatch(CheckpointCapture::isMostlyDead);
     }
 
@@ -271,9 +271,9 @@ final class CheckpointCapture {
     private void install(Compaction compaction) {
         Segment segment = compaction.segment;
         segment.pinned = false;
-        if (compaction.trouble != null) {
+        if (compaction.problem != null) {
             segment.damaged = true;
-            core.damage.report(compaction.trouble);
+            core.damage.report(compaction.problem);
         }
         segment.damaged |= compaction.isDamaged;
         for (long sequence : compaction.damaged) {
@@ -300,7 +300,7 @@ final class CheckpointCapture {
         });
         work.compactions.forEach(compaction -> compaction.segment.pinned = false);
         removal.giveBack(work.takenErasures);
-        remembered.abandoned(work);
+        extras.abandoned(work);
         description.abandoned(work);
         copied = 0;
         core.dirty = true;

@@ -33,7 +33,7 @@ final class Compaction {
     boolean nothingLeft;
     /** What went wrong, or null. */
     @Nullable
-    String trouble;
+    String problem;
     /** Messages that turned out to be damaged. */
     final List<Long> damaged = new ArrayList<>();
     /** Whether there was any damage: nothing is rewritten then, so that nothing unread is thrown away. */
@@ -71,7 +71,7 @@ final class Compaction {
             nothingLeft = false;
         } catch (IOException e) {
             result = null;
-            trouble = "Could not rewrite " + core.files.segment(segment.first, segment.generation) + ": " + e;
+            problem = "Could not rewrite " + core.files.segment(segment.first, segment.generation) + ": " + e;
         }
     }
 

@@ -116,7 +116,7 @@ record FileFrame(byte kind, long asset, byte[] bytes) {
         } catch (LostWritesException e) {
             disk.delete(temporary);
             // Nobody needs this file: the next try writes all of it into a new one.
-            throw e.isLackOfRoom() ? new DiskFullException("No space to write " + path, e) : e;
+            throw e.isLackOfSpace() ? new DiskFullException("No space to write " + path, e) : e;
         }
     }
 

@@ -37,7 +37,7 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
     private final LoggedChanges logged;
     private final MessageReading reading;
     private final Consumers consumers;
-    private final StreamExtras remembered;
+    private final StreamExtras extras;
     private final CheckpointCapture checkpoints;
     private final StreamReplay replay;
 
@@ -57,10 +57,10 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
         this.logged = new LoggedChanges(core, entries, search, changes, removal);
         this.reading = new MessageReading(core, removal);
         this.consumers = new Consumers(core, entries, states);
-        this.remembered = new StreamExtras(core, entries);
-        this.checkpoints = new CheckpointCapture(core, description, consumers, removal, remembered);
-        this.replay = new StreamReplay(core, changes, remembered, consumers, this::describe);
-        this.parts = new StoreParts(description, remembered, consumers, reading, changes, removal, replay, checkpoints);
+        this.extras = new StreamExtras(core, entries);
+        this.checkpoints = new CheckpointCapture(core, description, consumers, removal, extras);
+        this.replay = new StreamReplay(core, changes, extras, consumers, this::describe);
+        this.parts = new StoreParts(description, extras, consumers, reading, changes, removal, replay, checkpoints);
     }
 
     /**
@@ -295,8 +295,8 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
     }
 
     @Override
-    public boolean freesRoom() {
-        return checkpoints.wouldFreeRoom();
+    public boolean freesSpace() {
+        return checkpoints.wouldFreeSpace();
     }
 
     @Override
@@ -364,7 +364,7 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
     }
 
     /** Finds out whether files have gone missing. */
-    public InventoryCheck stocktaking() {
+    public InventoryCheck inventoryCheck() {
         return new InventoryCheck(core, parts);
     }
 
@@ -407,27 +407,27 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
 
     @Override
     public DedupeTable ids() {
-        return remembered.ids.table;
+        return extras.ids.table;
     }
 
     @Override
     public boolean hasAllIds() {
-        return remembered.ids.isComplete();
+        return extras.ids.isComplete();
     }
 
     @Override
     public void logId(byte[] id, int offset, int length, long sequence, long dateNanos) {
-        remembered.logId(id, offset, length, sequence, dateNanos);
+        extras.logId(id, offset, length, sequence, dateNanos);
     }
 
     @Override
     public void note(byte[] bytes) {
-        remembered.note(bytes);
+        extras.note(bytes);
     }
 
     @Override
     public byte[] note() {
-        return remembered.note();
+        return extras.note();
     }
 
     @Override

@@ -22,13 +22,9 @@ public final class InventoryCheck {
     public Inventory take() {
         Set<Integer> ids = new TreeSet<>(consumers.ids());
         core.missing.of(RepairPart.CONSUMERS).list(Integer.MAX_VALUE).forEach(id -> ids.add(id.intValue()));
-        StreamExtras remembered = parts.remembered();
+        StreamExtras extras = parts.extras();
         return new Inventory(
-                core.checkpointNumber,
-                List.copyOf(ids),
-                remembered.ids.fileNames(),
-                remembered.note().length > 0,
-                extent());
+                core.checkpointNumber, List.copyOf(ids), extras.ids.fileNames(), extras.note().length > 0, extent());
     }
 
     /** Makes another store with the same contents. */
@@ -116,7 +112,7 @@ public final class InventoryCheck {
         core.missing.remove(RepairPart.CONSUMERS, 1, MissingData.ALL);
         lackAll(target.consumers());
         core.missing.add(RepairPart.DESCRIPTION, 1, 1);
-        core.missing.add(RepairPart.IDS, parts.remembered().ids.table.lastSequence() + 1, MissingData.ALL);
+        core.missing.add(RepairPart.IDS, parts.extras().ids.table.lastSequence() + 1, MissingData.ALL);
         core.missing.erases |= extent.erasedAt() > core.checkpointPosition;
         core.erasedAt = Math.max(core.erasedAt, extent.erasedAt());
     }

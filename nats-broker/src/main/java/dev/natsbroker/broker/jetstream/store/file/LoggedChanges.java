@@ -43,7 +43,7 @@ final class LoggedChanges {
     }
 
     void append(NewMessage message) {
-        requireRoomInLog();
+        requireSpaceInLog();
         if (message.sequence != core.last + 1) {
             throw new IllegalArgumentException(
                     "Sequence " + message.sequence + " does not follow the last, " + core.last);
@@ -68,8 +68,8 @@ final class LoggedChanges {
         if (sequence <= core.last) {
             return;
         }
-        requireRoomInLog();
-        core.writer.ensureRoom(core.last + 1);
+        requireSpaceInLog();
+        core.writer.ensureCapacity(core.last + 1);
         core.position = entries.skip(sequence, timeNanos);
         try {
             changes.skip(sequence, timeNanos);
@@ -79,7 +79,7 @@ final class LoggedChanges {
         }
     }
 
-    private void requireRoomInLog() {
+    private void requireSpaceInLog() {
         if (core.context.log().isFull()) {
             throw new StoreFullException("No space for the journal of " + core.files.directory(), null);
         }

@@ -126,7 +126,7 @@ final class LoggedPurge implements Purge {
 
     private int goOn(@Nullable MessagePurge begun, int work) {
         if (begun == null && jump > core.last) {
-            core.writer.ensureRoom(core.last + 1);
+            core.writer.ensureCapacity(core.last + 1);
         }
         if (begun == null || loggedFor != core.checkpointNumber) {
             loggedFor = core.checkpointNumber;

@@ -36,8 +36,8 @@ final class PayloadCompression {
         deflater.reset();
         deflater.setInput(message.payload, message.payloadOffset, message.payloadLength);
         deflater.finish();
-        int room = message.payloadLength - Integer.BYTES - 1;
-        int length = deflater.deflate(target, at + Integer.BYTES, room);
+        int space = message.payloadLength - Integer.BYTES - 1;
+        int length = deflater.deflate(target, at + Integer.BYTES, space);
         if (!deflater.finished()) {
             return -1;
         }

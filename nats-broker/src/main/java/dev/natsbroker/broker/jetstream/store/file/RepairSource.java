@@ -42,7 +42,7 @@ final class RepairSource {
         bytes += item.length;
     }
 
-    private boolean hasRoom() {
+    private boolean hasSpace() {
         return bytes + (long) gaps * GAP_BYTES < Math.max(1, request.bytesMax()) && gaps < GAPS_MAX;
     }
 
@@ -61,7 +61,7 @@ final class RepairSource {
                 add(entry.meta);
                 add(entry.state.transferSnapshot());
             }
-            if (!hasRoom()) {
+            if (!hasSpace()) {
                 return entry.id;
             }
         }
@@ -70,7 +70,7 @@ final class RepairSource {
 
     long addIds(DedupeTable ids) {
         long number = ids.numberAt(request.from());
-        for (; number < ids.nextNumber() && hasRoom(); number += IDS_AT_ONCE) {
+        for (; number < ids.nextNumber() && hasSpace(); number += IDS_AT_ONCE) {
             ids.entries(number, number + IDS_AT_ONCE)
                     .forEach((sequence, date, id, offset, length) -> add(Bytes.wrap(new byte[2 * Long.BYTES + length])
                             .putLong(sequence)
@@ -84,7 +84,7 @@ final class RepairSource {
     /** Adds the gaps, and the records if they are asked for. */
     long addMessages() {
         long next = request.from();
-        while (next <= request.to() && hasRoom()) {
+        while (next <= request.to() && hasSpace()) {
             long live = core.nextLive(next);
             if (live != next) {
                 long end = live == 0 ? request.to() : Math.min(live - 1, request.to());

@@ -159,9 +159,9 @@ final class SegmentWriter {
             put(newest, core.tail.end() + recordLength);
         } catch (DiskFullException e) {
             full = true;
-            core.context.log().lackRoom();
+            core.context.log().lackSpace();
             cutOff(newest);
-            throw noRoom(e);
+            throw noSpace(e);
         } catch (IOException e) {
             fail(e);
             ensureAlive();
@@ -188,7 +188,7 @@ final class SegmentWriter {
     }
 
     /** Throws if a small record could not be appended now; what is prepared here needs no space on the device afterwards. */
-    void ensureRoom(long sequence) {
+    void ensureCapacity(long sequence) {
         prepare(sequence, RecordCodec.HEADER);
         if (core.tail.isFull()) {
             spill();
@@ -302,11 +302,11 @@ final class SegmentWriter {
         try {
             flush();
         } catch (DiskFullException e) {
-            throw noRoom(e);
+            throw noSpace(e);
         }
     }
 
-    private StoreFullException noRoom(DiskFullException cause) {
+    private StoreFullException noSpace(DiskFullException cause) {
         return new StoreFullException("No space for stream data in " + core.files.directory(), cause);
     }
 
@@ -352,7 +352,7 @@ final class SegmentWriter {
         try {
             writeUpTo(newest, tail.spillEnd(), kept);
         } catch (DiskFullException e) {
-            throw noRoom(e);
+            throw noSpace(e);
         }
         tail.startAt(tail.offset + at, newest.written);
         System.arraycopy(written, at, tail.buffer, 0, kept);
@@ -365,7 +365,7 @@ final class SegmentWriter {
             write(newest, end, core.reader.replacement(kept)); // first of all: there may be no memory for it
         } catch (DiskFullException e) {
             full = true;
-            core.context.log().lackRoom();
+            core.context.log().lackSpace();
             throw e;
         } catch (IOException e) {
             fail(e);

@@ -94,7 +94,7 @@ public final class StoreExport {
 
     private List<String> captureIds(long asset, long number) {
         List<String> names = new ArrayList<>();
-        DedupeTable table = parts.remembered().ids.table;
+        DedupeTable table = parts.extras().ids.table;
         for (long next = table.firstNumber() / IdFiles.PART; next * IdFiles.PART < table.nextNumber(); next++) {
             long part = next;
             IdFiles.NewPart ids = new IdFiles.NewPart(
@@ -108,7 +108,7 @@ public final class StoreExport {
     }
 
     private boolean captureNote(long asset) {
-        byte[] note = parts.remembered().note();
+        byte[] note = parts.extras().note();
         if (note.length > 0) {
             smallFiles.add(new SmallFile(StreamFiles::note, () -> FileFrame.of(FileFrame.NOTE, asset, note)));
         }

@@ -38,7 +38,7 @@ record StoreLoading(StreamCore core, StoreParts parts) {
         }
         recovery.load(checkpoint, found);
         parts.replay().rest(rest);
-        parts.remembered().load(found, checkpoint != null);
+        parts.extras().load(found, checkpoint != null);
         if (checkpoint != null) {
             parts.replay().checkpointPosition = checkpoint.position();
             core.checkpointPosition = checkpoint.position();
@@ -59,16 +59,16 @@ record StoreLoading(StreamCore core, StoreParts parts) {
     void loadReplica(@Nullable Inventory expected, @Nullable Inventory target) throws IOException {
         boolean hasCheckpoint = load(true, expected);
         boolean isCutShort = expected == null || core.checkpointNumber > expected.checkpoint();
-        InventoryCheck stocktaking = new InventoryCheck(core, parts);
+        InventoryCheck inventoryCheck = new InventoryCheck(core, parts);
         if (expected != null) {
-            stocktaking.begin(expected, hasCheckpoint);
+            inventoryCheck.begin(expected, hasCheckpoint);
         }
         if (core.missing.lacks(RepairPart.IDS, 1) || expected == null) {
-            parts.remembered().ids.table.forgetAll();
+            parts.extras().ids.table.forgetAll();
             core.missing.add(RepairPart.IDS, 1, MissingData.ALL);
         }
         if (target != null) {
-            stocktaking.skipTo(target);
+            inventoryCheck.skipTo(target);
         }
         core.dirty |= !core.missing.isEmpty();
         if (isCutShort) {
@@ -77,9 +77,9 @@ record StoreLoading(StreamCore core, StoreParts parts) {
     }
 
     private void loadDamage(FoundFiles found) throws IOException {
-        String trouble = parts.description().trouble();
-        if (trouble != null) {
-            core.damage.mended(trouble);
+        String problem = parts.description().problem();
+        if (problem != null) {
+            core.damage.mended(problem);
         }
         if (found.own().contains(core.files.lost())) {
             core.damage.load(core.context.disk(), core.files.lost());

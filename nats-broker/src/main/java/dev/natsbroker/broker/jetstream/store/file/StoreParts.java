@@ -4,7 +4,7 @@ package dev.natsbroker.broker.jetstream.store.file;
  * The parts of a store that loading and repairing work on.
  *
  * @param description the configuration
- * @param remembered the ids of messages and the note
+ * @param extras the ids of messages and the note
  * @param consumers the consumers
  * @param reading reads messages
  * @param changes appends and purges without logging
@@ -14,7 +14,7 @@ package dev.natsbroker.broker.jetstream.store.file;
  */
 record StoreParts(
         StreamDescription description,
-        StreamExtras remembered,
+        StreamExtras extras,
         Consumers consumers,
         MessageReading reading,
         MessageChanges changes,

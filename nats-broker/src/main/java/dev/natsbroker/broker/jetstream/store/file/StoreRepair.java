@@ -61,9 +61,9 @@ public final class StoreRepair {
         long end = switch (request.part()) {
             case DESCRIPTION ->
                 source.addDescription(
-                        parts.description().get().meta(), parts.remembered().note());
+                        parts.description().get().meta(), parts.extras().note());
             case CONSUMERS -> source.addConsumers(parts.consumers());
-            case IDS -> source.addIds(parts.remembered().ids.table);
+            case IDS -> source.addIds(parts.extras().ids.table);
             case DELETIONS, MESSAGES -> source.addMessages();
         };
         return source.page(position, end);
@@ -136,14 +136,14 @@ public final class StoreRepair {
             case JournalEntries.STREAM_UPDATE -> parts.description().update(bytes, position);
             case JournalEntries.CONSUMER_UPDATE, JournalEntries.CONSUMER_EFFECT ->
                 parts.consumers().replay(type, bytes, offset, length, position);
-            default -> parts.remembered().replay(type, bytes, offset, length);
+            default -> parts.extras().replay(type, bytes, offset, length);
         }
     }
 
     private void takeDescription(RepairPage page) {
         if (page.unknown.count() == 0) {
             parts.description().replace(page.items.get(0), page.position());
-            parts.remembered().take(page.items.get(1));
+            parts.extras().take(page.items.get(1));
             missing.remove(RepairPart.DESCRIPTION, 1, 1);
         }
     }
@@ -168,7 +168,7 @@ public final class StoreRepair {
     private void takeIds(long from, RepairPage page) {
         if (page.unknown.count() == 0 && missing.of(RepairPart.IDS).next(1) == from) {
             int at = 2 * Long.BYTES;
-            page.items.forEach(item -> parts.remembered()
+            page.items.forEach(item -> parts.extras()
                     .ids
                     .replay(item, at, item.length - at, Bytes.getLong(item, 0), Bytes.getLong(item, Long.BYTES)));
             missing.remove(RepairPart.IDS, from, page.end());
@@ -181,7 +181,7 @@ public final class StoreRepair {
                 .anyMatch(part -> part != RepairPart.DELETIONS && missing.lacks(part));
         new MessageRepair(core, parts.changes(), parts.removal(), List.of()).giveUp(1, MissingData.ALL);
         if (missing.lacks(RepairPart.IDS)) {
-            parts.remembered().ids.readAgain();
+            parts.extras().ids.readAgain();
         }
         for (RepairPart part : RepairPart.values()) {
             missing.remove(part, 1, MissingData.ALL);

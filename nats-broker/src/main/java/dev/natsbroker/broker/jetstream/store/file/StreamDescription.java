@@ -11,15 +11,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamDescription {
     private final StreamFiles files;
-    private final @Nullable String trouble;
+    private final @Nullable String problem;
     private StreamFile file;
     /** Whether one of the files is missing, damaged or outdated. */
     private boolean dirty;
 
-    StreamDescription(StreamFiles files, StreamFile file, @Nullable String trouble, boolean dirty) {
+    StreamDescription(StreamFiles files, StreamFile file, @Nullable String problem, boolean dirty) {
         this.files = files;
         this.file = file;
-        this.trouble = trouble;
+        this.problem = problem;
         this.dirty = dirty;
     }
 
@@ -37,8 +37,8 @@ final class StreamDescription {
             if (copy == null || e.isOfAnotherVersion()) {
                 throw e;
             }
-            String trouble = files.meta() + " is missing or damaged: the stream is described by " + files.metaCopy();
-            return new StreamDescription(files, copy, trouble, true);
+            String problem = files.meta() + " is missing or damaged: the stream is described by " + files.metaCopy();
+            return new StreamDescription(files, copy, problem, true);
         }
     }
 
@@ -52,8 +52,8 @@ final class StreamDescription {
 
     /** What was wrong with the first file, or null. */
     @Nullable
-    String trouble() {
-        return trouble;
+    String problem() {
+        return problem;
     }
 
     StreamFile get() {

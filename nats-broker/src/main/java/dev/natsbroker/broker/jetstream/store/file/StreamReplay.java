@@ -22,7 +22,7 @@ final class StreamReplay {
 
     private final StreamCore core;
     private final MessageChanges changes;
-    private final StreamExtras remembered;
+    private final StreamExtras extras;
     private final Consumers consumers;
     private final Description description;
     private final GroupReplay groups = new GroupReplay(this::apply);
@@ -43,12 +43,12 @@ final class StreamReplay {
     StreamReplay(
             StreamCore core,
             MessageChanges changes,
-            StreamExtras remembered,
+            StreamExtras extras,
             Consumers consumers,
             Description description) {
         this.core = core;
         this.changes = changes;
-        this.remembered = remembered;
+        this.extras = extras;
         this.consumers = consumers;
         this.description = description;
         this.rest = new SegmentSuffix(core, false);
@@ -75,7 +75,7 @@ final class StreamReplay {
             missingAtEnd = 0;
             hasAppended = true;
         }
-        if (isNew && remembered.replay(type, bytes, offset, length)) {
+        if (isNew && extras.replay(type, bytes, offset, length)) {
             core.position = position;
         } else if (type == JournalEntries.MESSAGE_ID || type == JournalEntries.NOTE) {
             return; // the checkpoint has it
@@ -228,7 +228,7 @@ final class StreamReplay {
                 if (sequence > core.last + 1) {
                     lose(sequence - 1);
                 }
-                remembered.replay(JournalEntries.APPEND, bytes, at, RecordCodec.length(bytes, at));
+                extras.replay(JournalEntries.APPEND, bytes, at, RecordCodec.length(bytes, at));
                 changes.replay(JournalEntries.APPEND, bytes, at, RecordCodec.length(bytes, at), false);
                 core.position = position;
             }

@@ -55,7 +55,7 @@ final class MessageBlocks {
             this.bytes = new byte[capacity];
         }
 
-        int room() {
+        int space() {
             return bytes.length - used;
         }
     }
@@ -188,7 +188,7 @@ final class MessageBlocks {
         if (size > LARGE) {
             number = newBlock(size);
         } else {
-            while (tail < 0 || block(tail).room() < size) {
+            while (tail < 0 || block(tail).space() < size) {
                 renewTail(size);
             }
             number = tail;

@@ -237,7 +237,7 @@ final class SequenceIndex {
             pages[end - 1].tidy();
         }
         if (end == pages.length) {
-            makeRoom();
+            ensureCapacity();
         }
         boolean lone = head == end && sequence - base(sequence) < SequencePage.SIZE / 2;
         SequencePage page = new SequencePage(base(sequence), lone ? FIRST_CAPACITY : SequencePage.SIZE);
@@ -245,7 +245,7 @@ final class SequenceIndex {
         return page;
     }
 
-    private void makeRoom() {
+    private void ensureCapacity() {
         int count = end - head;
         SequencePage[] target = head > pages.length >> 1 ? pages : new SequencePage[Math.max(2, pages.length * 2)];
         System.arraycopy(pages, head, target, 0, count);

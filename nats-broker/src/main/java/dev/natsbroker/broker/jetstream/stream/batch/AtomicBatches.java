@@ -38,7 +38,7 @@ final class AtomicBatches {
 
     /** Takes a message with {@code Nats-Batch-Id}. */
     void take(IncomingMessage incoming) {
-        ApiError refusal = BatchCommit.room(stream, incoming);
+        ApiError refusal = BatchCommit.space(stream, incoming);
         if (refusal == null) {
             refusal = shape(incoming.headers());
         }

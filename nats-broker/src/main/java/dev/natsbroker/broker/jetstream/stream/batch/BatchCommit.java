@@ -35,16 +35,16 @@ final class BatchCommit {
     }
 
     /** The checks that come before all others, with each message of a batch. */
-    static @Nullable ApiError room(StreamContext stream, IncomingMessage incoming) {
+    static @Nullable ApiError space(StreamContext stream, IncomingMessage incoming) {
         StreamConfig config = stream.config();
         NewMessage message = incoming.message();
         if (config.sealed()) {
             return JetStreamError.STREAM_SEALED.toError();
         }
         long size = stream.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
-        StreamHost.Refusal noRoom = stream.usage().roomFor(size);
-        if (noRoom != null) {
-            return noRoom.error().toError();
+        StreamHost.Refusal noSpace = stream.usage().spaceFor(size);
+        if (noSpace != null) {
+            return noSpace.error().toError();
         }
         return config.maxMsgSize() >= 0 && incoming.size() > config.maxMsgSize()
                 ? JetStreamError.STREAM_MESSAGE_EXCEEDS_MAXIMUM.toError()
@@ -97,15 +97,15 @@ final class BatchCommit {
             NewMessage message = current.message();
             bytes += stream.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
         }
-        return roomForAll(bytes);
+        return spaceForAll(bytes);
     }
 
     /** Each message had room by itself when it came. Together they let the stream grow up to its {@code max_bytes} at most. */
-    private @Nullable ApiError roomForAll(long bytes) {
+    private @Nullable ApiError spaceForAll(long bytes) {
         long max = stream.config().maxBytes();
-        StreamHost.Refusal noRoom = stream.usage()
-                .roomFor(max > 0 ? Math.min(bytes, max - stream.store().bytes()) : bytes);
-        return noRoom == null ? null : noRoom.error().toError();
+        StreamHost.Refusal noSpace = stream.usage()
+                .spaceFor(max > 0 ? Math.min(bytes, max - stream.store().bytes()) : bytes);
+        return noSpace == null ? null : noSpace.error().toError();
     }
 
     /** Returns the last sequence, 0 if the device got full: then nothing of the batch stays, and nothing else has changed. */

@@ -51,7 +51,7 @@ final class FastBatches {
 
     /** Takes a message whose reply subject ends with {@code .$FI}. */
     void take(IncomingMessage incoming) {
-        ApiError refusal = BatchCommit.room(stream, incoming);
+        ApiError refusal = BatchCommit.space(stream, incoming);
         if (refusal == null) {
             refusal = shape(incoming);
         }

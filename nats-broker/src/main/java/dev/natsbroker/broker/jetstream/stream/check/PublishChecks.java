@@ -109,7 +109,7 @@ public final class PublishChecks {
             }
             size = size(message);
         }
-        return room(incoming, config, size);
+        return space(incoming, config, size);
     }
 
     private static boolean isTooLarge(IncomingMessage incoming, StreamConfig config) {
@@ -217,18 +217,18 @@ public final class PublishChecks {
     }
 
     /** The checks of limits. */
-    private Verdict room(IncomingMessage incoming, StreamConfig config, long size) {
+    private Verdict space(IncomingMessage incoming, StreamConfig config, long size) {
         NewMessage message = incoming.message();
-        StreamHost.Refusal noRoom = stream.usage().roomFor(size);
-        if (noRoom == StreamHost.Refusal.SERVER) {
-            return refuse(noRoom.error());
+        StreamHost.Refusal noSpace = stream.usage().spaceFor(size);
+        if (noSpace == StreamHost.Refusal.SERVER) {
+            return refuse(noSpace.error());
         }
         if (config.retention() == RetentionPolicy.INTEREST
                 && !stream.isWanted(message.subject, message.subjectOffset, message.subjectLength)) {
             return Verdict.SKIP;
         }
-        if (noRoom != null) {
-            return refuse(noRoom.error());
+        if (noSpace != null) {
+            return refuse(noSpace.error());
         }
         if (incoming.headers().hasValue(PublishHeader.TTL) && !takeTtl(incoming, config)) {
             return refuse(JetStreamError.MESSAGE_TTL_INVALID);

@@ -72,7 +72,7 @@ public interface StreamHost {
      * Why the account or the server has no space for {@code bytes} more, as an error of the catalogue, or null if there is space.
      */
     @Nullable
-    Refusal roomFor(boolean memory, long bytes);
+    Refusal spaceFor(boolean memory, long bytes);
 
     /** The largest message that the server takes, in bytes. */
     default int maxPayload() {

@@ -21,8 +21,8 @@ public final class UsageReport {
     }
 
     /** Why there is no space for {@code bytes} more, or null if there is. */
-    public StreamHost.@Nullable Refusal roomFor(long bytes) {
-        return stream.host().roomFor(memory, stream.store().bytes() - reported + bytes);
+    public StreamHost.@Nullable Refusal spaceFor(long bytes) {
+        return stream.host().spaceFor(memory, stream.store().bytes() - reported + bytes);
     }
 
     /** Something was stored. */

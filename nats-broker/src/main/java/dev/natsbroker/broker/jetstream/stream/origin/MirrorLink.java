@@ -106,9 +106,9 @@ final class MirrorLink extends OriginLink {
         incoming.takeCopy(message);
         stripHeaders(incoming);
         transforms.apply(incoming.message(), stream.services().random());
-        StreamHost.Refusal noRoom = roomFor(incoming.message());
-        if (noRoom != null) {
-            failed(noRoom.error().toError());
+        StreamHost.Refusal noSpace = spaceFor(incoming.message());
+        if (noSpace != null) {
+            failed(noSpace.error().toError());
             return false;
         }
         try {
@@ -122,9 +122,9 @@ final class MirrorLink extends OriginLink {
     }
 
     /** Why account or server cannot take the copy; null if they can. A mirror that is at its {@code max_bytes} makes room by itself. */
-    private StreamHost.@Nullable Refusal roomFor(NewMessage message) {
+    private StreamHost.@Nullable Refusal spaceFor(NewMessage message) {
         long size = stream.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
-        StreamHost.Refusal refusal = stream.usage().roomFor(size);
+        StreamHost.Refusal refusal = stream.usage().spaceFor(size);
         long max = stream.config().maxBytes();
         boolean displaces = max > 0 && stream.store().bytes() + size > max;
         return displaces && refusal != StreamHost.Refusal.NO_TIER ? null : refusal;

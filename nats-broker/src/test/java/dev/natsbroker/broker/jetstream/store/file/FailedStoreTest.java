@@ -88,10 +88,10 @@ class FailedStoreTest {
 
     /** A file that is written as a whole is written again; nothing relies on the one that was lost. */
     @Test
-    void shouldTryAgainWhenOnlyTheForceOfANewFileTellsThatThereIsNoRoom() {
+    void shouldTryAgainWhenOnlyTheForceOfANewFileTellsThatThereIsNoSpace() {
         append();
         CheckpointWork work = store.checkpoint(rig.log.position());
-        rig.disk.failForceForWantOfRoom(2); // the first is that of the segment
+        rig.disk.failForceForWantOfSpace(2); // the first is that of the segment
 
         assertThatExceptionOfType(DiskFullException.class).isThrownBy(work::write);
         work.abandoned();
@@ -106,7 +106,7 @@ class FailedStoreTest {
     void shouldNeverBelieveASegmentWhoseForceHasFailed() {
         append();
         CheckpointWork work = store.checkpoint(rig.log.position());
-        rig.disk.failForceForWantOfRoom(1);
+        rig.disk.failForceForWantOfSpace(1);
 
         assertThatExceptionOfType(LostWritesException.class).isThrownBy(work::write);
 

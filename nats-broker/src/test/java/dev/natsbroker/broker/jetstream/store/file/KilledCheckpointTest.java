@@ -36,7 +36,7 @@ class KilledCheckpointTest {
     @Test
     void shouldOpenAFinishedCheckpointWithoutWaitingForTheDevice() throws IOException {
         FileStoreRig rig = new FileStoreRig(1);
-        Inventory inventory = createWithCheckpoint(rig).stocktaking().take();
+        Inventory inventory = createWithCheckpoint(rig).inventoryCheck().take();
         long before = rig.disk.operations();
 
         assertThat(open(rig, inventory).messages()).isOne();
@@ -50,7 +50,7 @@ class KilledCheckpointTest {
             for (int step = 0; wasKilled; step++) {
                 FileStoreRig rig = new FileStoreRig(seed);
                 FileStreamStore store = createWithCheckpoint(rig);
-                Inventory inventory = store.stocktaking().take();
+                Inventory inventory = store.inventoryCheck().take();
                 change.accept(store);
                 rig.disk.takeImageAfter(step, false);
                 store.checkpoint(rig.log.position()).write();
@@ -69,7 +69,7 @@ class KilledCheckpointTest {
         }
         rig.log.recycle(rig.log.position());
         rig.disk = rig.disk.crash();
-        return open(rig, restarted.stocktaking().take());
+        return open(rig, restarted.inventoryCheck().take());
     }
 
     private static FileStreamStore createWithCheckpoint(FileStoreRig rig) {

@@ -69,7 +69,7 @@ class ReadCacheTest {
     }
 
     @Test
-    void shouldLeaveOutWhatWouldTakeTheRoomOfAllOthers() {
+    void shouldLeaveOutWhatWouldTakeTheSpaceOfAllOthers() {
         cache.put(1, record(1, "small"), 0);
         cache.put(1, record(2, "x".repeat(LARGEST_RING / 32)), 0);
 

@@ -117,7 +117,7 @@ class SourceLinkTest {
     }
 
     @Test
-    void shouldFetchAgainWhatStreamHasNoRoomFor() {
+    void shouldFetchAgainWhatStreamHasNoSpaceFor() {
         startAnew(builder -> builder.sources(List.of(StreamSource.of("O")))
                 .discard(DiscardPolicy.NEW)
                 .maxMsgs(1));
