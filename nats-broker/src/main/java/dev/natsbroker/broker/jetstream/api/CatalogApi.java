@@ -18,7 +18,7 @@ import dev.natsbroker.broker.jetstream.meta.Tier;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
-import dev.natsbroker.broker.jetstream.peer.Usage;
+import dev.natsbroker.broker.jetstream.model.Usage;
 import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
 import dev.natsbroker.broker.json.GoJson;
 import java.nio.charset.StandardCharsets;

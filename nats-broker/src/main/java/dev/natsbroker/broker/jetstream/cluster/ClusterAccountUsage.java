@@ -12,7 +12,7 @@ import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.meta.Tier;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.jetstream.peer.Usage;
+import dev.natsbroker.broker.jetstream.model.Usage;
 import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
 import java.time.Duration;
 import java.util.ArrayList;

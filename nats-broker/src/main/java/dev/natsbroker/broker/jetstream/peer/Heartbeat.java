@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.peer;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.natsbroker.broker.jetstream.model.Usage;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.peer;
 
+import dev.natsbroker.broker.jetstream.model.Usage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

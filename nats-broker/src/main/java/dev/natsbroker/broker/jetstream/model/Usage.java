@@ -1,4 +1,4 @@
-package dev.natsbroker.broker.jetstream.peer;
+package dev.natsbroker.broker.jetstream.model;
 
 /**
  * What some streams of an account hold, each counted once.
