@@ -1,12 +1,13 @@
 package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
-import dev.natsbroker.broker.jetstream.engine.AccountResources;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
-import dev.natsbroker.broker.jetstream.engine.StorageUsage;
+import dev.natsbroker.broker.jetstream.engine.Tier;
 import dev.natsbroker.broker.jetstream.info.AccountInfo;
 import dev.natsbroker.broker.jetstream.info.AccountTier;
 import dev.natsbroker.broker.jetstream.info.JetStreamAccountLimits;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.model.Usage;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /** Tells an account what it uses and may use. Called on the control lane. */
 final class AccountApi {
@@ -24,70 +24,64 @@ final class AccountApi {
     private static final List<String> TIERS = List.of("R1", "R2", "R3", "R4", "R5");
 
     private final ApiContext context;
+    private final StreamAdmin admin;
 
-    AccountApi(ApiContext context) {
+    AccountApi(ApiContext context, StreamAdmin admin) {
         this.context = context;
+        this.admin = admin;
     }
 
     /** The endpoints. */
     List<ApiEndpoint> endpoints() {
-        return List.of(ApiEndpoint.of("INFO", "account_info_response", this::info));
-    }
-
-    /** What streams of an account use, to be shown beside their limits. */
-    interface Meter {
-        /** @param tier the name of a tier, or null for all streams */
-        AccountTier read(@Nullable String tier, JetStreamAccountLimits limits);
+        return List.of(
+                ApiEndpoint.of("INFO", "account_info_response", this::info).atMetaLeader());
     }
 
     private CompletionStage<ApiResponse> info(ApiRequest request) {
         JetStreamAccount account = request.account();
-        return info(request, (name, limits) -> name == null ? used(account, limits) : tier(name, account, limits));
-    }
-
-    CompletionStage<ApiResponse> info(ApiRequest request, Meter meter) {
-        JetStreamAccountOptions limits = request.account().resources().limits();
-        Map<String, AccountTier> tiers = new TreeMap<>();
-        limits.tiers().forEach((name, tier) -> tiers.put(name, meter.read(name, limits(tier))));
-        if (!tiers.isEmpty()) {
-            addLostTiers(tiers, meter);
-        }
+        JetStreamAccountOptions limits = account.resources().limits();
+        List<StreamConfig> streams = admin.streams(account).all();
+        List<Usage> usage = admin.usage(account);
+        Map<String, AccountTier> tiers = limits.tiers().isEmpty() ? Map.of() : tiers(limits, streams, usage);
         AccountInfo info = new AccountInfo(
-                meter.read(null, tiers.isEmpty() ? limits(limits) : OF_TIERS),
+                used(new Tier(limits, 0), streams, usage, tiers.isEmpty() ? limits(limits) : OF_TIERS),
                 Objects.requireNonNullElse(context.options().domain(), ""),
-                request.account().resources().totals().api(ApiLevel.CURRENT),
+                account.resources().totals().api(ApiLevel.CURRENT),
                 tiers);
         return CompletableFuture.completedFuture(
                 ApiResponse.of("account_info_response").inline(info).build());
     }
 
-    /** The owner has to see what is left in a tier that was taken away. */
-    private static void addLostTiers(Map<String, AccountTier> tiers, Meter meter) {
+    /** A tier that was taken away is shown as long as something is left in it. */
+    private static Map<String, AccountTier> tiers(
+            JetStreamAccountOptions account, List<StreamConfig> streams, List<Usage> usage) {
+        Map<String, AccountTier> tiers = new TreeMap<>();
+        account.tiers()
+                .forEach((name, limits) ->
+                        tiers.put(name, used(new Tier(limits, replicasOf(name)), streams, usage, limits(limits))));
         for (String name : TIERS) {
-            tiers.computeIfAbsent(name, lost -> {
-                AccountTier left = meter.read(lost, OF_TIERS);
-                return left.streams() > 0 || left.consumers() > 0 ? left : null;
-            });
+            AccountTier left = used(new Tier(account, replicasOf(name)), streams, usage, OF_TIERS);
+            if (left.streams() > 0 || left.consumers() > 0) {
+                tiers.putIfAbsent(name, left);
+            }
         }
+        return tiers;
     }
 
-    /** All streams of a lone server belong to the tier of those with one replica. */
-    private static AccountTier tier(String name, JetStreamAccount account, JetStreamAccountLimits limits) {
-        return name.equals(JetStreamAccountOptions.TIER)
-                ? used(account, limits)
-                : new AccountTier(0, 0, 0, 0, 0, 0, limits);
+    /** No stream belongs to a tier with another name than R1 to R5. */
+    private static int replicasOf(String tier) {
+        return TIERS.contains(tier) ? TIERS.indexOf(tier) + 1 : -1;
     }
 
-    private static AccountTier used(JetStreamAccount account, JetStreamAccountLimits limits) {
-        AccountResources resources = account.resources();
-        StorageUsage usage = resources.usage();
+    private static AccountTier used(
+            Tier tier, List<StreamConfig> streams, List<Usage> usage, JetStreamAccountLimits limits) {
         return new AccountTier(
-                usage.used(true),
-                usage.used(false),
-                usage.reserved(true),
-                usage.reserved(false),
-                account.streams().size(),
-                resources.consumers(),
+                tier.stored(usage, true),
+                tier.stored(usage, false),
+                tier.maxBytes(streams, true),
+                tier.maxBytes(streams, false),
+                tier.count(streams),
+                tier.consumers(usage),
                 limits);
     }
 

@@ -48,12 +48,17 @@ record ApiEndpoint(
 
     /** The same with another handler. */
     ApiEndpoint answeredBy(ApiHandler other) {
-        return answeredBy(scope, other);
+        return new ApiEndpoint(pattern, type, zeroMembers, isGuarded, weight, scope, other);
     }
 
-    /** The same with another handler, on another server. */
-    ApiEndpoint answeredBy(Scope where, ApiHandler other) {
-        return new ApiEndpoint(pattern, type, zeroMembers, isGuarded, weight, where, other);
+    /** The same, answered by the meta leader of a cluster. */
+    ApiEndpoint atMetaLeader() {
+        return new ApiEndpoint(pattern, type, zeroMembers, isGuarded, weight, Scope.META, handler);
+    }
+
+    /** The same, answered by every server of a cluster. */
+    ApiEndpoint atEveryServer() {
+        return new ApiEndpoint(pattern, type, zeroMembers, isGuarded, weight, Scope.SERVER, handler);
     }
 
     /** The stream that a request is about. */

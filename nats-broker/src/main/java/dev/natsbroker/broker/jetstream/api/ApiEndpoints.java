@@ -1,39 +1,31 @@
 package dev.natsbroker.broker.jetstream.api;
 
-import java.util.ArrayList;
 import java.util.List;
 
-/** All endpoints of the API. What is not here gets no answer. */
+/** All endpoints of the API. A request for any other subject gets no response. */
 final class ApiEndpoints {
+
     private ApiEndpoints() {}
 
-    static List<ApiEndpoint> all(ApiContext context) {
-        List<ApiEndpoint> all = new ArrayList<>();
-        all.addAll(new AccountApi(context).endpoints());
-        all.addAll(new StreamApi(context).endpoints());
-        all.addAll(new StreamListApi(context).endpoints());
-        all.addAll(new MessageApi(context).endpoints());
-        all.addAll(new ConsumerApi(context).endpoints());
-        all.addAll(new ConsumerCreateApi(context).endpoints());
-        all.addAll(new SnapshotApi(context).endpoints());
-        all.addAll(new RestoreApi(context).endpoints());
-        all.addAll(ofClusters());
-        return all;
+    /** What the accounts with JetStream may request. */
+    static ApiTable ofAccounts(ApiContext context, StreamAdmin admin) {
+        return new ApiTable(List.of(
+                new AccountApi(context, admin).endpoints(),
+                new StreamApi(context, admin).endpoints(),
+                new StreamListApi(context, admin).endpoints(),
+                new MessageApi(context, admin).endpoints(),
+                new ConsumerApi(context).endpoints(),
+                new ConsumerCreateApi(context).endpoints(),
+                new SnapshotApi(context).endpoints(),
+                new RestoreApi(context, admin).endpoints(),
+                new PeerApi(context, admin).endpoints()));
     }
 
-    /** What only makes sense in a cluster. */
-    private static List<ApiEndpoint> ofClusters() {
-        return List.of(
-                clustered("STREAM.LEADER.STEPDOWN.*", "stream_leader_stepdown_response"),
-                clustered("STREAM.PEER.REMOVE.*", "stream_remove_peer_response"),
-                clustered("STREAM.PEER.EVACUATE.*", "stream_evacuate_peer_response"),
-                clustered("STREAM.CANCEL_MOVE.*", "stream_cancel_move_response"),
-                clustered("CONSUMER.LEADER.STEPDOWN.*.*", "consumer_leader_stepdown_response"),
-                clustered("CONSUMER.PEER.REMOVE.*.*", "consumer_remove_peer_response"),
-                clustered("CONSUMER.PEER.EVACUATE.*.*", "consumer_evacuate_peer_response"));
-    }
-
-    private static ApiEndpoint clustered(String pattern, String type) {
-        return ApiEndpoint.of(pattern, type, JetStreamApi.clusterRequired()).unguarded();
+    /** What the system account may request. A single server does not respond to requests about the cluster. */
+    static ApiTable ofSystem(ApiContext context, StreamAdmin admin, boolean isClustered) {
+        return new ApiTable(List.of(
+                new SystemApi(admin).endpoints(),
+                isClustered ? new PeerApi(context, admin).systemEndpoints() : List.of(),
+                isClustered ? new RescueApi(admin).endpoints() : List.of()));
     }
 }

@@ -29,6 +29,11 @@ record ApiResponse(byte[] json, byte[] headers, boolean isError, boolean isAudit
         return new Builder(type);
     }
 
+    /** A response that says nothing but that the request was carried out. */
+    static ApiResponse success(String type) {
+        return of(type).member("success", true).build();
+    }
+
     /** The same answer with headers. */
     ApiResponse withHeaders(byte[] block) {
         return new ApiResponse(json, block, isError, isAudited);
@@ -91,6 +96,11 @@ record ApiResponse(byte[] json, byte[] headers, boolean isError, boolean isAudit
                 out.write(json, 1, json.length - 2);
             }
             return this;
+        }
+
+        /** The same for its text. */
+        Builder inline(String json) {
+            return inline(json.getBytes(StandardCharsets.UTF_8));
         }
 
         private Builder raw(String text) {

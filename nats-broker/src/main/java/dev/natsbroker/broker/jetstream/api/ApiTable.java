@@ -14,8 +14,8 @@ final class ApiTable {
     /** By the first two tokens: no endpoint has a wildcard there. */
     private final Map<String, List<ApiEndpoint>> byKey = new HashMap<>();
 
-    ApiTable(List<ApiEndpoint> endpoints) {
-        for (ApiEndpoint endpoint : endpoints) {
+    ApiTable(List<List<ApiEndpoint>> endpoints) {
+        for (ApiEndpoint endpoint : endpoints.stream().flatMap(List::stream).toList()) {
             byKey.computeIfAbsent(keyOf(endpoint.pattern()), key -> new ArrayList<>())
                     .add(endpoint);
         }

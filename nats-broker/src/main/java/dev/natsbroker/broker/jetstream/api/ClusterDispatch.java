@@ -10,6 +10,8 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -20,6 +22,25 @@ import org.jspecify.annotations.Nullable;
  * and its consumers, the meta leader for everything else. While there is no such leader a request waits a moment for one. Owned by the control lane.
  */
 final class ClusterDispatch {
+
+    /**
+     * What the servers of a cluster subscribe to in each account. Pull requests and direct gets are left out, so that they go to one server
+     * only, and find no responders if none serves them.
+     */
+    static final List<String> SUBJECTS = List.of(
+            "INFO",
+            "STREAM.>",
+            "CONSUMER.CREATE.>",
+            "CONSUMER.DURABLE.>",
+            "CONSUMER.NAMES.>",
+            "CONSUMER.LIST.>",
+            "CONSUMER.INFO.>",
+            "CONSUMER.DELETE.>",
+            "CONSUMER.PAUSE.>",
+            "CONSUMER.UNPIN.>",
+            "CONSUMER.RESET.>",
+            "CONSUMER.LEADER.>",
+            "CONSUMER.PEER.>");
 
     /** Below the two seconds that clients wait by default. */
     private static final Duration TIMEOUT = Duration.ofMillis(1_500);
@@ -126,8 +147,7 @@ final class ClusterDispatch {
             return;
         }
         StreamRecord stream = streamOf(endpoint, request);
-        boolean wasOwn =
-                stream != null && ClusterEndpoints.memberOf(node).queries().restsHere(stream);
+        boolean wasOwn = stream != null && joined().queries().restsHere(stream);
         waiting++;
         waitingBytes += request.size();
         node.attempts()
@@ -167,7 +187,7 @@ final class ClusterDispatch {
     }
 
     private boolean isOffline(StreamRecord stream) {
-        LivePeers livePeers = ClusterEndpoints.memberOf(node).meta().livePeers();
+        LivePeers livePeers = joined().meta().livePeers();
         return stream.assignment().isOfflineIn(livePeers);
     }
 
@@ -184,7 +204,7 @@ final class ClusterDispatch {
         }
         CompletableFuture<FollowedStream> info =
                 stream != null && endpoint.pattern().startsWith("STREAM.INFO.")
-                        ? ClusterEndpoints.memberOf(node).queries().infoOfReplica(stream)
+                        ? joined().queries().infoOfReplica(stream)
                         : null;
         return info == null
                 ? Retries.unavailable()
@@ -194,6 +214,11 @@ final class ClusterDispatch {
                                 .inline(shown.info())
                                 .build(),
                         context.lane());
+    }
+
+    /** Only a member knows of streams. */
+    private ClusterMember joined() {
+        return Objects.requireNonNull(node.member());
     }
 
     private static boolean placesStream(ApiEndpoint endpoint) {

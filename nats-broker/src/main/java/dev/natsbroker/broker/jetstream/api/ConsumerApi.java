@@ -137,7 +137,7 @@ final class ConsumerApi {
         return stream(request)
                 .ask(consumers -> consumers.delete(consumers.require(name)))
                 .thenCompose(durable -> durable)
-                .thenApply(done -> StreamApi.success("consumer_delete_response"));
+                .thenApply(done -> ApiResponse.success("consumer_delete_response"));
     }
 
     private CompletionStage<ApiResponse> pause(ApiRequest request) {

@@ -30,7 +30,6 @@ public final class JetStreamApi {
     private final ApiContext context;
     private final Function<Account, Publisher> publishers;
     private final ApiTable table;
-    private final SystemApi system;
     private final Map<String, ApiAccount> served = new ConcurrentHashMap<>();
     private final ApiQueue queue;
     private final ApiTable systemTable;
@@ -52,12 +51,13 @@ public final class JetStreamApi {
     public JetStreamApi(ApiContext context, Function<Account, Publisher> publishers, @Nullable ClusterNode node) {
         this.context = context;
         this.publishers = publishers;
-        this.table =
-                new ApiTable(node == null ? ApiEndpoints.all(context) : ClusterEndpoints.ofAccounts(context, node));
-        this.systemTable = new ApiTable(node == null ? List.of() : ClusterEndpoints.ofSystem(context, node));
+        StreamAdmin admin = node == null
+                ? new LocalStreamAdmin(context, this::accountNamed)
+                : new ClusterStreamAdmin(context, node);
+        this.table = ApiEndpoints.ofAccounts(context, admin);
+        this.systemTable = ApiEndpoints.ofSystem(context, admin, node != null);
         this.cluster = node == null ? null : new ClusterDispatch(context, node, this::enqueue);
         this.reports = new RequestReports(context.serverName(), node);
-        this.system = new SystemApi(this::accountNamed);
         this.queue = new ApiQueue(context.lane(), context.options(), this::begin);
         context.lane().requireCurrent();
         context.lane().atBatchEnd(this::reportDropped);
@@ -81,7 +81,7 @@ public final class JetStreamApi {
                 context.intake().sinkOf(new AccountReceiver(this, account)),
                 account.account() != null || account.isSystem());
         systemAccount = account.isSystem() ? account : systemAccount;
-        List<String> subjects = cluster == null || account.account() == null ? List.of(">") : ClusterEndpoints.SUBJECTS;
+        List<String> subjects = cluster == null || account.account() == null ? List.of(">") : ClusterDispatch.SUBJECTS;
         subjects.forEach(subject -> account.subscribe(ApiRequest.PREFIX + subject, sink));
         if (cluster != null && account.isSystem()) {
             account.subscribe(ApiRequest.OWN_PREFIX + "STREAM.RESCUE.*.*", sink);
@@ -177,10 +177,10 @@ public final class JetStreamApi {
 
     private void takeOfSystem(ApiRequest request) {
         ApiEndpoint endpoint = systemTable.find(request.name());
-        if (cluster != null && endpoint != null) {
-            cluster.take(endpoint, request);
+        if (endpoint != null) {
+            dispatch(endpoint, request);
         } else if (cluster == null || request.origin() != null) {
-            answer(request, system.answer(request));
+            answer(request, SystemApi.withoutEndpoint(request));
         }
     }
 
@@ -190,13 +190,19 @@ public final class JetStreamApi {
         if (endpoint == null || !hasJetStream && request.served().imports(request.subject())) {
             return;
         }
-        if (cluster == null) {
-            enqueue(endpoint, request);
-        } else if (hasJetStream) {
-            cluster.take(endpoint, request);
+        if (cluster == null || hasJetStream) {
+            dispatch(endpoint, request);
         } else if (!request.answers().isSystem() || !cluster.leavesToMetaLeader()) {
             // All servers get what comes by the system account; otherwise only this one does.
             answer(request, endpoint.failure(JetStreamError.NOT_ENABLED_FOR_ACCOUNT.toError()));
+        }
+    }
+
+    private void dispatch(ApiEndpoint endpoint, ApiRequest request) {
+        if (cluster == null) {
+            enqueue(endpoint, request);
+        } else {
+            cluster.take(endpoint, request);
         }
     }
 
@@ -280,12 +286,5 @@ public final class JetStreamApi {
                     new String(request.body(), StandardCharsets.UTF_8),
                     new String(response.json(), StandardCharsets.UTF_8)));
         }
-    }
-
-    /** Answers for endpoints that only a cluster has. */
-    static ApiHandler clusterRequired() {
-        return request -> {
-            throw JetStreamError.CLUSTER_REQUIRED.toException();
-        };
     }
 }

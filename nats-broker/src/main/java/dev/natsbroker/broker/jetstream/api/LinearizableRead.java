@@ -1,29 +1,27 @@
 package dev.natsbroker.broker.jetstream.api;
 
-import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
-import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reads from a stream once a majority has confirmed its leader: one that is cut off does not know at once that there is another one, which may
- * have later messages. Any confirmation that has begun after a request's arrival will do, so that requests wait for it together, and not each in
- * its turn. Called on the control lane.
+ * Reads from a stream once a quorum has confirmed its leader: a partitioned leader does not know at once that there is a new one, which may
+ * have later messages. Any confirmation that has begun after a request's arrival will do, so queued requests wait for it together. Called on
+ * the control lane.
  *
- * @param node this server
- * @param single the endpoint of a single server
+ * @param admin confirms the leader
+ * @param streamToken the index of the stream's name in the request's subject
+ * @param read the handler that reads
  */
-record LinearizableRead(ClusterNode node, ApiEndpoint single) implements ApiHandler {
+record LinearizableRead(StreamAdmin admin, int streamToken, ApiHandler read) implements ApiHandler {
+
     @Override
     public ApiHandler arrived(ApiRequest request) {
-        ClusterMember member = ClusterEndpoints.memberOf(node);
-        StreamKey key = single.streamOf(request);
-        CompletableFuture<Boolean> confirmation = Retries.guarded(() -> member.queries()
-                .confirmLead(member.meta().catalog().require(key).key()));
-        return same -> confirmation.thenCompose(
-                confirmed -> member.queries().runsHere(key) ? single.handler().handle(same) : Retries.unavailable());
+        StreamKey stream = request.stream(streamToken);
+        CompletableFuture<?> confirmation = admin.confirmLeadership(stream);
+        return same ->
+                confirmation.thenCompose(confirmed -> admin.leads(stream) ? read.handle(same) : Retries.unavailable());
     }
 
     @Override

@@ -19,15 +19,20 @@ final class MessageApi {
     private static final int STREAM = 3;
 
     private final ApiContext context;
+    private final StreamAdmin admin;
 
-    MessageApi(ApiContext context) {
+    MessageApi(ApiContext context, StreamAdmin admin) {
         this.context = context;
+        this.admin = admin;
     }
 
     /** The endpoints. */
     List<ApiEndpoint> endpoints() {
         return List.of(
-                ApiEndpoint.of("STREAM.MSG.GET.*", "stream_msg_get_response", this::get)
+                ApiEndpoint.of(
+                                "STREAM.MSG.GET.*",
+                                "stream_msg_get_response",
+                                new LinearizableRead(admin, STREAM, this::get))
                         .weighing(ApiEndpoint.MEDIUM),
                 ApiEndpoint.of("STREAM.MSG.DELETE.*", "stream_msg_delete_response", this::delete));
     }
@@ -95,7 +100,7 @@ final class MessageApi {
                     return DurableReplies.after(consumers.stream(), true);
                 })
                 .thenCompose(durable -> durable)
-                .thenApply(done -> StreamApi.success("stream_msg_delete_response"));
+                .thenApply(done -> ApiResponse.success("stream_msg_delete_response"));
     }
 
     private static final class DeleteRequest {

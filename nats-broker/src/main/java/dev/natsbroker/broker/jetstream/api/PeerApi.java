@@ -1,11 +1,9 @@
 package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
-import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.meta.Catalog;
 import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
 import dev.natsbroker.broker.jetstream.meta.ServerRecord;
-import dev.natsbroker.broker.jetstream.meta.StreamDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
@@ -15,24 +13,74 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Changes which servers lead and hold streams. Called on the control lane. */
 final class PeerApi {
 
+    private static final int STREAM = 3;
     private static final int CONSUMER = 4;
 
-    private final ClusterNode node;
-    private final CatalogApi streams;
+    private final ApiContext context;
+    private final StreamAdmin admin;
 
-    PeerApi(ClusterNode node, CatalogApi streams) {
-        this.node = node;
-        this.streams = streams;
+    PeerApi(ApiContext context, StreamAdmin admin) {
+        this.context = context;
+        this.admin = admin;
+    }
+
+    /** What an account may request for its own streams. A single server rejects it before any other check. */
+    List<ApiEndpoint> endpoints() {
+        return List.of(
+                succeeding("STREAM.LEADER.STEPDOWN.*", "stream_leader_stepdown_response", this::stepDown),
+                succeeding("CONSUMER.LEADER.STEPDOWN.*.*", "consumer_leader_stepdown_response", this::stepDown),
+                succeeding("STREAM.PEER.REMOVE.*", "stream_remove_peer_response", this::removePeer)
+                        .atMetaLeader(),
+                succeeding("STREAM.PEER.EVACUATE.*", "stream_evacuate_peer_response", this::removePeer)
+                        .atMetaLeader(),
+                succeeding("CONSUMER.PEER.REMOVE.*.*", "consumer_remove_peer_response", this::removePeer)
+                        .atMetaLeader(),
+                succeeding("CONSUMER.PEER.EVACUATE.*.*", "consumer_evacuate_peer_response", this::removePeer)
+                        .atMetaLeader(),
+                moving(
+                        "STREAM.CANCEL_MOVE.*",
+                        "stream_cancel_move_response",
+                        request -> cancelMove(request.stream(2))));
+    }
+
+    /** What only the system account may request. */
+    List<ApiEndpoint> systemEndpoints() {
+        return List.of(
+                succeeding("META.LEADER.STEPDOWN", "meta_leader_stepdown_response", this::stepDownMeta)
+                        .atMetaLeader(),
+                succeeding("SERVER.REMOVE", "meta_server_remove_response", this::removeServer)
+                        .atMetaLeader(),
+                succeeding("SERVER.EVACUATE", "meta_server_evacuate_response", this::evacuate)
+                        .atMetaLeader(),
+                moving("ACCOUNT.STREAM.MOVE.*.*", "stream_update_response", this::move),
+                moving(
+                        "ACCOUNT.STREAM.CANCEL_MOVE.*.*",
+                        "stream_update_response",
+                        request -> cancelMove(streamOf(request))));
+    }
+
+    private static ApiEndpoint succeeding(
+            String pattern, String type, Function<ApiRequest, CompletableFuture<?>> work) {
+        return ApiEndpoint.of(
+                        pattern, type, request -> work.apply(request).thenApply(done -> ApiResponse.success(type)))
+                .unguarded();
+    }
+
+    /** An endpoint that responds with the info of the stream whose assignment it has changed. */
+    private ApiEndpoint moving(String pattern, String type, Function<ApiRequest, CompletableFuture<StreamKey>> work) {
+        ApiHandler handler = request -> work.apply(request)
+                .thenCompose(stream -> member().queries().info(stream, context.serverVersion()))
+                .thenApply(info -> ApiResponse.of(type).inline(info).build());
+        return ApiEndpoint.of(pattern, type, handler).unguarded().atMetaLeader();
     }
 
     private ClusterMember member() {
-        return ClusterEndpoints.memberOf(node);
+        return admin.member();
     }
 
     private Catalog catalog() {
@@ -44,34 +92,32 @@ final class PeerApi {
     }
 
     /** A consumer is led by the leader of its stream. */
-    CompletionStage<ApiResponse> stepDown(ApiEndpoint endpoint, ApiRequest request) {
+    private CompletableFuture<?> stepDown(ApiRequest request) {
+        ClusterMember member = member();
         request.guard();
         PeerRequest wanted = request.readIfJson(PeerRequest.STEP_DOWN, new PeerRequest());
-        StreamKey key = endpoint.streamOf(request);
+        StreamKey key = request.stream(STREAM);
         return request.account()
                 .require(key.name())
                 .ask(consumers ->
                         request.tokenCount() > CONSUMER ? consumers.require(request.token(CONSUMER)) : consumers)
-                .thenComposeAsync(
-                        found -> member().stepDowns().stepDown(key, wanted.placement()),
-                        node.attempts().owner())
-                .thenApply(done -> StreamApi.success(endpoint.type()));
+                .thenComposeAsync(found -> member.stepDowns().stepDown(key, wanted.placement()), context.lane());
     }
 
     /** A consumer lives on the servers of its stream, so that the stream moves in both cases. */
-    CompletionStage<ApiResponse> removePeer(ApiEndpoint endpoint, ApiRequest request) {
+    private CompletableFuture<?> removePeer(ApiRequest request) {
+        ClusterMember member = member();
         request.guard();
         request.requireBody();
         PeerRequest wanted = request.read(PeerRequest.REMOVE, new PeerRequest());
         if (!wanted.namesServer()) {
             throw JetStreamError.BAD_REQUEST.toException();
         }
-        StreamKey key = endpoint.streamOf(request);
+        StreamKey key = request.stream(STREAM);
         CompletableFuture<Boolean> found = request.tokenCount() > CONSUMER
-                ? member().queries().requireConsumer(key, request.token(CONSUMER))
+                ? member.queries().requireConsumer(key, request.token(CONSUMER))
                 : CompletableFuture.completedFuture(true);
-        return found.thenCompose(exists -> moveOff(catalog().require(key), wanted))
-                .thenApply(revision -> StreamApi.success(endpoint.type()));
+        return found.thenCompose(exists -> moveOff(catalog().require(key), wanted));
     }
 
     private CompletableFuture<Long> moveOff(StreamRecord stream, PeerRequest wanted) {
@@ -84,36 +130,8 @@ final class PeerApi {
                                 : failure));
     }
 
-    CompletionStage<ApiResponse> cancelMove(StreamKey key, String type) {
-        return moves().cancel(key)
-                .thenCompose(revision -> streams.info(type, key))
-                .thenApply(ApiResponse.Builder::build);
-    }
-
-    /** What only the system account may ask. */
-    List<ApiEndpoint> systemEndpoints() {
-        return List.of(
-                succeeding("META.LEADER.STEPDOWN", "meta_leader_stepdown_response", this::stepDownMeta),
-                succeeding(
-                        "SERVER.REMOVE",
-                        "meta_server_remove_response",
-                        request -> member().maintenance().remove(serverOf(request))),
-                succeeding("SERVER.EVACUATE", "meta_server_evacuate_response", this::evacuate),
-                ofSystem("ACCOUNT.PURGE.*", "account_purge_response", this::purge),
-                ofSystem("ACCOUNT.STREAM.MOVE.*.*", "stream_update_response", this::move),
-                ofSystem(
-                        "ACCOUNT.STREAM.CANCEL_MOVE.*.*",
-                        "stream_update_response",
-                        request -> cancelMove(streamOf(request), "stream_update_response")));
-    }
-
-    private static ApiEndpoint ofSystem(String pattern, String type, ApiHandler handler) {
-        return ApiEndpoint.of(pattern, type, handler).unguarded().answeredBy(ApiEndpoint.Scope.META, handler);
-    }
-
-    private static ApiEndpoint succeeding(
-            String pattern, String type, Function<ApiRequest, CompletableFuture<?>> work) {
-        return ofSystem(pattern, type, request -> work.apply(request).thenApply(done -> StreamApi.success(type)));
+    private CompletableFuture<StreamKey> cancelMove(StreamKey stream) {
+        return moves().cancel(stream).thenApply(revision -> stream);
     }
 
     private CompletableFuture<?> stepDownMeta(ApiRequest request) {
@@ -133,24 +151,19 @@ final class PeerApi {
         return moves().evacuate(serverOf(request).name());
     }
 
-    private CompletionStage<ApiResponse> purge(ApiRequest request) {
-        return new StreamDecisions(member().meta())
-                .deleteAll(request.token(2))
-                .thenApply(revision -> ApiResponse.of("account_purge_response")
-                        .member("initiated", true)
-                        .build());
+    private CompletableFuture<?> removeServer(ApiRequest request) {
+        return member().maintenance().remove(serverOf(request));
     }
 
     private static StreamKey streamOf(ApiRequest request) {
         return new StreamKey(request.token(3), request.token(4));
     }
 
-    private CompletionStage<ApiResponse> move(ApiRequest request) {
+    private CompletableFuture<StreamKey> move(ApiRequest request) {
         PeerRequest wanted = request.read(PeerRequest.MOVE, new PeerRequest());
         StreamRecord stream = catalog().require(streamOf(request));
         return moves().offServer(stream.key(), serverToLeave(stream, wanted), wanted.tags())
-                .thenCompose(revision -> streams.info("stream_update_response", stream.key()))
-                .thenApply(ApiResponse.Builder::build);
+                .thenApply(revision -> stream.key());
     }
 
     /** A request without a server leaves the choice to the cluster, which takes one that lacks the tags if there is one. */

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.jetstream.api;
 
-import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.cluster.MetaRescue;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
@@ -15,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The ways back from a lost majority. Only the system account may ask, because a group holds streams of all accounts. Called on the control lane. */
-record RescueApi(ClusterNode node) {
+record RescueApi(StreamAdmin admin) {
 
     private static final String META_TYPE = "meta_rescue_response";
     private static final String STREAM_TYPE = "dev.natsbroker.api.v1.stream_rescue_response";
@@ -40,15 +39,15 @@ record RescueApi(ClusterNode node) {
         return List.of(
                 ApiEndpoint.of("META.RESCUE", META_TYPE, this::rescueMeta)
                         .unguarded()
-                        .answeredBy(ApiEndpoint.Scope.SERVER, this::rescueMeta),
+                        .atEveryServer(),
                 ApiEndpoint.of(ApiRequest.OWN_PREFIX + "STREAM.RESCUE.*.*", STREAM_TYPE, this::rescueStream)
                         .unguarded()
-                        .answeredBy(ApiEndpoint.Scope.META, this::rescueStream));
+                        .atMetaLeader());
     }
 
     /** Every server answers, so that a refusal names its server, too. */
     private CompletionStage<ApiResponse> rescueMeta(ApiRequest request) {
-        MetaRescue rescue = ClusterEndpoints.memberOf(node).metaRescue();
+        MetaRescue rescue = admin.member().metaRescue();
         ApiResponse.Builder answer = ApiResponse.of(META_TYPE);
         String quorums = "";
         try {
@@ -73,7 +72,7 @@ record RescueApi(ClusterNode node) {
         Wanted wanted = request.isEmpty()
                 ? new Wanted()
                 : GoJsonReader.read(request.body(), GoJsonReader.Unknown.REFUSE, Wanted.OF_STREAM, new Wanted());
-        return ClusterEndpoints.memberOf(node)
+        return admin.member()
                 .streamRescue()
                 .rescue(new StreamKey(request.token(4), request.token(5)), wanted.server, wanted.isDryRun)
                 .thenApply(report -> ApiResponse.of(STREAM_TYPE)

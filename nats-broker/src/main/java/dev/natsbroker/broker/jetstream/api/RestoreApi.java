@@ -8,36 +8,27 @@ import dev.natsbroker.broker.json.JsonFields;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 
 /** Begins to restore streams. Called on the control lane. */
 final class RestoreApi {
     private static final int STREAM = 2;
 
     private final ApiContext context;
+    private final StreamAdmin admin;
 
-    RestoreApi(ApiContext context) {
+    RestoreApi(ApiContext context, StreamAdmin admin) {
         this.context = context;
+        this.admin = admin;
     }
 
     /** The endpoints. */
     List<ApiEndpoint> endpoints() {
         return List.of(ApiEndpoint.of("STREAM.RESTORE.*", "stream_restore_response", this::restore)
-                .alwaysWith("\"deliver_subject\":\"\""));
+                .alwaysWith("\"deliver_subject\":\"\"")
+                .atMetaLeader());
     }
 
     private CompletionStage<ApiResponse> restore(ApiRequest request) {
-        return restore(request, config -> {}, (entry, answer) -> CompletableFuture.completedFuture(answer));
-    }
-
-    /**
-     * Begins a restore.
-     *
-     * @param check may refuse the configuration
-     * @param completion gets the restored stream and its answer, on the control lane, and may give another answer
-     */
-    CompletionStage<ApiResponse> restore(
-            ApiRequest request, Consumer<StreamConfig> check, RestoreReceiver.Completion completion) {
         JetStreamAccount account = request.account();
         request.requireBody();
         RestoreRequest wanted = request.read(RestoreRequest.FIELDS, new RestoreRequest());
@@ -51,9 +42,9 @@ final class RestoreApi {
         if (name.indexOf('/') >= 0 || name.indexOf('\\') >= 0) {
             throw JetStreamError.STREAM_NAME_CONTAINS_PATH_SEPARATORS.toException();
         }
-        check.accept(wanted.config);
+        StreamAdmin.Restore admitted = admin.admitRestore(account, wanted.config);
         RestoreReceiver receiver = new RestoreReceiver(
-                context, request, account.restores().begin(wanted.config), wanted.state.lastSeq(), name, completion);
+                context, request, account.restores().begin(admitted.config()), wanted.state.lastSeq(), admitted);
         return CompletableFuture.completedFuture(ApiResponse.of("stream_restore_response")
                 .member("deliver_subject", receiver.begin())
                 .build());

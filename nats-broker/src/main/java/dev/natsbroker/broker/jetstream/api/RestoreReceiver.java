@@ -15,7 +15,6 @@ import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
-import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.json.GoJsonException;
@@ -36,11 +35,6 @@ import org.jspecify.annotations.Nullable;
  * like a create request. What is wrong with the archive is reported then. Owned by the control lane.
  */
 final class RestoreReceiver {
-    /** What is still to do when a stream is restored on this server. */
-    interface Completion {
-        CompletableFuture<ApiResponse> complete(StreamEntry restored, ApiResponse answer);
-    }
-
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final byte[] NOTHING = {};
     private static final String TYPE = "stream_create_response";
@@ -51,7 +45,7 @@ final class RestoreReceiver {
     private final long lastSequence;
     private final String name;
     private final String subject;
-    private final Completion completion;
+    private final StreamAdmin.Restore admitted;
     private final Instant start;
     private final ArchiveReader archive = new ArchiveReader();
     private @Nullable Subscription subscription;
@@ -65,14 +59,13 @@ final class RestoreReceiver {
             ApiRequest request,
             StreamRestore restore,
             long lastSequence,
-            String name,
-            Completion completion) {
-        this.completion = completion;
+            StreamAdmin.Restore admitted) {
+        this.admitted = admitted;
         this.context = context;
         this.request = request;
         this.restore = restore;
         this.lastSequence = lastSequence;
-        this.name = name;
+        this.name = admitted.config().name();
         this.subject = "$JS.SNAPSHOT.RESTORE." + name + '.' + context.ids().get();
         this.start = context.clock().now();
     }
@@ -185,9 +178,10 @@ final class RestoreReceiver {
         }
         restore.run(this::skipToEnd);
         finished()
-                .thenCompose(StreamApi::whenListening)
+                .thenCompose(StreamEntry::whenListening)
                 .thenCompose(entry -> announce(entry)
-                        .thenComposeAsync(info -> completion.complete(entry, response(info)), context.lane()))
+                        .thenComposeAsync(info -> admitted.completion().apply(entry, info), context.lane()))
+                .thenApply(info -> ApiResponse.of(TYPE).inline(info).build())
                 .whenCompleteAsync(
                         (response, failure) -> answer(reply, response == null ? failure(errorOf(failure)) : response),
                         context.lane());
@@ -206,11 +200,6 @@ final class RestoreReceiver {
                     return consumers.whenAllDurable(StreamInfos.of(consumers, false, ""));
                 })
                 .thenCompose(info -> info);
-    }
-
-    private ApiResponse response(StreamInfo info) {
-        StreamInfo shown = StreamInfos.withConfig(info, ApiLevel.shown(info.config(), context.serverVersion()));
-        return ApiResponse.of(TYPE).inline(StreamInfos.withoutDomain(shown)).build();
     }
 
     private CompletableFuture<StreamEntry> finished() {

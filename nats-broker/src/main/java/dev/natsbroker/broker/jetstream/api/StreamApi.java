@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.jetstream.api;
 
-import dev.natsbroker.broker.events.AssetAction;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamInfos;
@@ -25,73 +24,51 @@ final class StreamApi {
     private static final int SUBJECTS_MAX = 100_000;
 
     private final ApiContext context;
+    private final StreamAdmin admin;
 
-    StreamApi(ApiContext context) {
+    StreamApi(ApiContext context, StreamAdmin admin) {
         this.context = context;
+        this.admin = admin;
     }
 
     /** The endpoints. */
     List<ApiEndpoint> endpoints() {
         return List.of(
-                ApiEndpoint.of("STREAM.CREATE.*", "stream_create_response", this::create),
-                ApiEndpoint.of("STREAM.UPDATE.*", "stream_update_response", this::update),
-                ApiEndpoint.of("STREAM.INFO.*", "stream_info_response", request -> info(request, List.of()))
+                ApiEndpoint.of("STREAM.CREATE.*", "stream_create_response", this::create)
+                        .atMetaLeader(),
+                ApiEndpoint.of("STREAM.UPDATE.*", "stream_update_response", this::update)
+                        .atMetaLeader(),
+                ApiEndpoint.of("STREAM.INFO.*", "stream_info_response", this::info)
                         .alwaysWith(ListPage.ZERO),
-                ApiEndpoint.of("STREAM.DELETE.*", "stream_delete_response", this::delete),
+                ApiEndpoint.of("STREAM.DELETE.*", "stream_delete_response", this::delete)
+                        .atMetaLeader(),
                 ApiEndpoint.of("STREAM.PURGE.*", "stream_purge_response", this::purge)
                         .alwaysWith("\"purged\":0"));
     }
 
     private CompletionStage<ApiResponse> create(ApiRequest request) {
-        JetStreamAccount account = request.account();
-        StreamConfigRequest wanted =
-                StreamConfigRequest.read(request.body(), request.served().unknownFields());
+        StreamConfigRequest wanted = configOf(request);
         StreamConfigRules.checkCreateRequest(wanted.config(), request.token(STREAM));
-        boolean isNew = account.find(wanted.config().name()) == null;
-        return account.create(wanted.config(), wanted.pedantic())
-                .thenCompose(StreamApi::whenListening)
-                .thenCompose(entry -> entry.ask(consumers -> {
-                    if (isNew) {
-                        consumers.advisories().publish(AssetAction.ofStream(entry.name(), AssetAction.Action.CREATE));
-                    }
-                    return consumers.whenShown(StreamInfos.of(consumers, false, ""));
-                }))
-                .thenCompose(info -> info)
-                .thenApplyAsync(
-                        info -> ApiResponse.of("stream_create_response")
-                                .inline(StreamInfos.withoutDomain(shown(info)))
-                                .member("did_create", true)
-                                .build(),
-                        context.lane());
-    }
-
-    /** A new stream, once it listens to all of its subjects. */
-    static CompletableFuture<StreamEntry> whenListening(StreamEntry entry) {
-        return entry.ask(consumers -> consumers.stream().listening().thenApply(done -> entry))
-                .thenCompose(listening -> listening);
-    }
-
-    private StreamInfo shown(StreamInfo info) {
-        return StreamInfos.withConfig(info, ApiLevel.shown(info.config(), context.serverVersion()));
+        return admin.create(request.account(), wanted).thenApply(created -> {
+            ApiResponse.Builder response =
+                    ApiResponse.of("stream_create_response").inline(created.info());
+            return (created.didCreate() ? response.member("did_create", true) : response).build();
+        });
     }
 
     private CompletionStage<ApiResponse> update(ApiRequest request) {
-        JetStreamAccount account = request.account();
-        StreamConfigRequest wanted =
-                StreamConfigRequest.read(request.body(), request.served().unknownFields());
-        account.checkUpdateRequest(wanted.config(), request.token(STREAM), wanted.pedantic());
-        return account.update(wanted.config(), wanted.pedantic())
-                .thenCompose(entry -> entry.ask(consumers -> consumers.whenShown(StreamInfos.of(consumers, false, ""))))
-                .thenCompose(info -> info)
-                .thenApplyAsync(
-                        info -> ApiResponse.of("stream_update_response")
-                                .inline(shown(info))
-                                .build(),
-                        context.lane());
+        return admin.update(request.account(), configOf(request), request.token(STREAM))
+                .thenApply(info ->
+                        ApiResponse.of("stream_update_response").inline(info).build());
     }
 
-    CompletionStage<ApiResponse> info(ApiRequest request, List<StreamAlternate> alternates) {
+    private static StreamConfigRequest configOf(ApiRequest request) {
+        return StreamConfigRequest.read(request.body(), request.served().unknownFields());
+    }
+
+    private CompletionStage<ApiResponse> info(ApiRequest request) {
         JetStreamAccount account = request.account();
+        List<StreamAlternate> alternates = admin.alternates(request.stream(STREAM));
         InfoRequest details = request.readIfJson(InfoRequest.FIELDS, new InfoRequest());
         StreamEntry entry = account.find(request.token(STREAM));
         if (entry == null) {
@@ -122,6 +99,10 @@ final class StreamApi {
         return details.deletedDetails ? shown.thenCompose(done -> stream.deleted(deleted)) : shown;
     }
 
+    private StreamInfo shown(StreamInfo info) {
+        return StreamInfos.withConfig(info, ApiLevel.shown(info.config(), context.serverVersion()));
+    }
+
     private StreamInfo withLeader(StreamInfo info) {
         return info.cluster() != null ? info : StreamInfos.withCluster(info, ClusterInfo.ledBy(context.serverName()));
     }
@@ -142,15 +123,9 @@ final class StreamApi {
     }
 
     private CompletionStage<ApiResponse> delete(ApiRequest request) {
-        JetStreamAccount account = request.account();
         request.requireEmpty();
-        return account.delete(account.require(request.token(STREAM)))
-                .thenApply(nothing -> success("stream_delete_response"));
-    }
-
-    /** The answer that says nothing but that it was done. */
-    static ApiResponse success(String type) {
-        return ApiResponse.of(type).member("success", true).build();
+        return admin.delete(request.account(), request.token(STREAM))
+                .thenApply(done -> ApiResponse.success("stream_delete_response"));
     }
 
     private CompletionStage<ApiResponse> purge(ApiRequest request) {

@@ -1,26 +1,26 @@
 package dev.natsbroker.broker.jetstream.api;
 
+import dev.natsbroker.broker.jetstream.engine.AccountStreams;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
-import dev.natsbroker.broker.jetstream.engine.StreamEntry;
-import dev.natsbroker.broker.jetstream.engine.StreamInfos;
-import dev.natsbroker.broker.jetstream.info.StreamInfo;
-import dev.natsbroker.broker.subject.SubjectSet;
+import dev.natsbroker.broker.jetstream.engine.Utf8Order;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
-/** Lists streams. Called on the control lane; the streams of a page are asked all at once, each on its lane. */
+/** Lists streams. Called on the control lane. */
 final class StreamListApi {
     /** Of all streams on a page. */
-    static final int SUBJECTS_MAX = 200_000;
+    private static final int SUBJECTS_MAX = 200_000;
 
     private final ApiContext context;
+    private final StreamAdmin admin;
 
-    StreamListApi(ApiContext context) {
+    StreamListApi(ApiContext context, StreamAdmin admin) {
         this.context = context;
+        this.admin = admin;
     }
 
     /** The endpoints. */
@@ -28,71 +28,50 @@ final class StreamListApi {
         return List.of(
                 ApiEndpoint.of("STREAM.NAMES", "stream_names_response", this::names)
                         .alwaysWith(ListPage.ZERO + ",\"streams\":null")
-                        .weighing(ApiEndpoint.MEDIUM),
+                        .weighing(ApiEndpoint.MEDIUM)
+                        .atMetaLeader(),
                 ApiEndpoint.of("STREAM.LIST", "stream_list_response", this::list)
                         .alwaysWith(ListPage.ZERO + ",\"streams\":null")
-                        .weighing(ApiEndpoint.HEAVY));
-    }
-
-    /**
-     * The streams of this moment, once it is durable which there are. What is decided later does not count: it may not be durable when the
-     * answer is sent.
-     */
-    private static CompletionStage<ListPage<StreamEntry>> page(ApiRequest request, int limit) {
-        JetStreamAccount account = request.account();
-        ListPage.Request wanted = request.readIfJson(ListPage.Request.OF_STREAMS, new ListPage.Request());
-        SubjectSet subject = SubjectSet.of(List.of(wanted.subject()));
-        List<StreamEntry> streams = account.streams().stream()
-                .filter(entry -> wanted.subject().isEmpty() || entry.subjects().overlaps(subject))
-                .toList();
-        return account.settled().thenApply(settled -> {
-            List<StreamEntry> made =
-                    streams.stream().filter(entry -> !entry.wasNeverMade()).toList();
-            return ListPage.of(made, wanted.offset(), limit);
-        });
+                        .weighing(ApiEndpoint.HEAVY)
+                        .atMetaLeader());
     }
 
     private CompletionStage<ApiResponse> names(ApiRequest request) {
-        return page(request, ListPage.NAMES).thenApply(page -> names(page, StreamEntry::name));
+        ListPage.Request wanted = request.readIfJson(ListPage.Request.OF_STREAMS, new ListPage.Request());
+        return matching(request.account(), wanted.subject()).thenApply(listing -> {
+            ListPage<StreamConfig> page = ListPage.of(listing.streams(), wanted.offset(), ListPage.NAMES);
+            List<String> names = page.items().stream().map(StreamConfig::name).toList();
+            ApiResponse.Builder response =
+                    ApiResponse.of("stream_names_response").members(page.members());
+            return (names.isEmpty() ? response.members("\"streams\":null") : response.member("streams", names)).build();
+        });
     }
 
-    static <T> ApiResponse names(ListPage<T> page, Function<T, String> nameOf) {
-        List<String> names = page.items().stream().map(nameOf).toList();
-        ApiResponse.Builder response = ApiResponse.of("stream_names_response").members(page.members());
-        return (names.isEmpty() ? response.members("\"streams\":null") : response.member("streams", names)).build();
-    }
-
+    /** A page of streams with very many subjects is cut short, or it would exceed what may be pending for a client. */
     private CompletionStage<ApiResponse> list(ApiRequest request) {
-        Map<String, String> offline = request.account().offline();
-        return page(request, ListPage.INFOS).thenCompose(page -> list(page, page.offset() == 0 ? offline : Map.of()));
+        ListPage.Request wanted = request.readIfJson(ListPage.Request.OF_STREAMS, new ListPage.Request());
+        return matching(request.account(), wanted.subject()).thenCompose(listing -> {
+            ListPage<StreamConfig> page = ListPage.of(listing.streams(), wanted.offset(), ListPage.INFOS)
+                    .upTo(SUBJECTS_MAX, stream -> stream.subjects().size());
+            return listing.infos().apply(page).thenApplyAsync(infos -> response(page, infos), context.writer());
+        });
     }
 
-    private CompletionStage<ApiResponse> list(ListPage<StreamEntry> streams, Map<String, String> offline) {
-        // A page of streams with very many subjects would be larger than what may wait for a client.
-        ListPage<StreamEntry> page =
-                streams.upTo(SUBJECTS_MAX, entry -> entry.config().subjects().size());
-        List<CompletableFuture<Optional<StreamInfo>>> infos =
-                page.items().stream().map(StreamListApi::infoIfThere).toList();
-        return CompletableFuture.allOf(infos.toArray(CompletableFuture[]::new))
-                .thenApplyAsync(
-                        all -> ApiResponse.of("stream_list_response")
-                                .members(page.members())
-                                .member(
-                                        "streams",
-                                        infos.stream()
-                                                .map(CompletableFuture::join)
-                                                .flatMap(Optional::stream)
-                                                .toList())
-                                .optional("missing", offline.isEmpty() ? null : offline.keySet())
-                                .optional("offline", offline.isEmpty() ? null : offline)
-                                .build(),
-                        context.writer());
+    /** The streams that listen to a subject, or all for an empty one, by name. */
+    private CompletableFuture<StreamAdmin.Listing> matching(JetStreamAccount account, String subject) {
+        AccountStreams streams = admin.streams(account);
+        List<StreamConfig> found =
+                new ArrayList<>(subject.isEmpty() ? streams.all() : streams.overlapping(List.of(subject)));
+        found.sort(Comparator.comparing(StreamConfig::name, Utf8Order.INSTANCE));
+        return admin.list(account, found);
     }
 
-    /** Nothing for a stream that could not be made after all. */
-    private static CompletableFuture<Optional<StreamInfo>> infoIfThere(StreamEntry entry) {
-        return entry.ask(consumers -> consumers.whenShown(Optional.of(StreamInfos.of(consumers, false, ""))))
-                .thenCompose(info -> info)
-                .exceptionally(failure -> Optional.empty());
+    private static ApiResponse response(ListPage<StreamConfig> page, StreamAdmin.Infos streams) {
+        return ApiResponse.of("stream_list_response")
+                .members(page.members())
+                .members("\"streams\":[" + String.join(",", streams.infos()) + ']')
+                .optional("missing", streams.missing().isEmpty() ? null : streams.missing())
+                .optional("offline", streams.offline().isEmpty() ? null : streams.offline())
+                .build();
     }
 }

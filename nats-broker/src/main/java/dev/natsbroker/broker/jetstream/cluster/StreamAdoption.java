@@ -45,7 +45,8 @@ final class StreamAdoption {
                 return CompletableFuture.completedFuture(false);
             }
             if (!cluster.catalog()
-                    .overlapping(copy.account(), config.subjects())
+                    .configsOf(copy.account())
+                    .overlapping(config.subjects())
                     .isEmpty()) {
                 return setAside(copy, "subjects");
             }

@@ -1,8 +1,6 @@
 package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
-import dev.natsbroker.broker.jetstream.model.JetStreamError;
-import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
@@ -103,16 +101,6 @@ public final class AccountResources {
     /** Counts one consumer less. Any thread. */
     void removeConsumer() {
         consumers.decrementAndGet();
-    }
-
-    /** Fails if account or server cannot reserve {@code bytes} more. */
-    void requireReservable(StorageType storage, long bytes) {
-        if (!usage.canReserve(storage, bytes) || !server.canReserve(storage, bytes)) {
-            throw (storage == StorageType.MEMORY
-                            ? JetStreamError.MEMORY_RESOURCES_EXCEEDED
-                            : JetStreamError.STORAGE_RESOURCES_EXCEEDED)
-                    .toException();
-        }
     }
 
     /** Reserves what a stream with this configuration may need, instead of what it reserved before. */

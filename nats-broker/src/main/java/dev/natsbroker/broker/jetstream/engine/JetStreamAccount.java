@@ -2,11 +2,12 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
+import dev.natsbroker.broker.config.JetStreamLimitOptions;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
-import dev.natsbroker.broker.jetstream.rules.StreamUpdateRules;
+import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
+import dev.natsbroker.broker.jetstream.rules.ServerLimits;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.lane.LaneIntake;
@@ -166,63 +167,42 @@ public final class JetStreamAccount {
     public CompletableFuture<StreamEntry> create(StreamConfig requested, boolean pedantic) {
         context.lane().requireCurrent();
         requireEnabled();
-        String name = requested.name();
-        if (!streams.containsKey(name)) {
-            requireAnotherStream();
-        }
-        StreamConfig config = StreamConfigRules.forCreate(
-                requested, pedantic, StreamRules.lookupIn(this), StreamRules.limitsOf(this));
-        StreamEntry existing = streams.get(name);
+        StreamConfig config = admission().forCreate(requested, pedantic);
+        StreamEntry existing = streams.get(config.name());
         if (existing != null) {
-            if (!StreamConfigRules.isSame(config, existing.config())) {
-                throw JetStreamError.STREAM_NAME_EXIST.toException();
-            }
             return existing.ask(consumers -> consumers.whenDurable(
                             consumers.stream().store().position(), existing)) // its configuration may be new
                     .thenCompose(durable -> durable);
         }
-        requirePlaceFor(config, null);
-        restores.abort(name);
+        restores.abort(config.name());
         StreamEntry entry = new StreamEntry(this, config, context.clock().now());
         register(entry);
         return open(entry);
     }
 
-    /** Fails if a request to change a stream is wrong by itself, or for another stream. */
-    public void checkUpdateRequest(StreamConfig requested, String nameInSubject, boolean pedantic) {
-        StreamUpdateRules.checkRequest(
-                requested, nameInSubject, pedantic, StreamRules.lookupIn(this), StreamRules.limitsOf(this));
+    /** The configurations of the streams. */
+    public AccountStreams configs() {
+        return new RegisteredStreams(streams);
     }
 
-    /** Fails if the account has as many streams as it may have. */
-    public void requireAnotherStream() {
-        int max = resources.limits().maxStreams();
-        if (max > 0 && streams.size() >= max) {
-            throw JetStreamError.MAXIMUM_STREAMS_LIMIT.toException();
-        }
+    /** The checks of a single server. A cluster makes them against its catalog. */
+    public StreamAdmission admission() {
+        return new StreamAdmission(this, configs());
     }
 
-    /** Fails if a stream with this configuration has no place beside the others; {@code before} is what it replaces. */
-    void requirePlaceFor(StreamConfig config, @Nullable StreamEntry before) {
-        requireReservable(config, before);
-        SubjectSet subjects = SubjectSet.of(config.subjects());
-        for (StreamEntry other : streams.values()) {
-            if (other != before && other.subjects().overlaps(subjects)) {
-                throw JetStreamError.STREAM_SUBJECT_OVERLAP.toException();
-            }
-        }
-    }
-
-    /** The same as far as the limits of account and server go. */
-    void requireReservable(StreamConfig config, @Nullable StreamEntry before) {
-        if (!resources.limits().allowStreams()) {
-            throw JetStreamError.NO_LIMITS.toException();
-        }
-        long reserved = before == null ? 0 : AccountResources.reservationOf(before.config());
-        long more = AccountResources.reservationOf(config) - reserved;
-        if (before == null || more > 0) {
-            resources.requireReservable(config.storage(), more);
-        }
+    /** The limits of the server together with those of one of the account's tiers. Any thread. */
+    ServerLimits serverLimits(JetStreamAccountOptions tier) {
+        JetStreamLimitOptions server = context.options().limits();
+        return new ServerLimits(
+                server.duplicateWindow().toNanos(),
+                server.maxAckPending(),
+                server.maxRequestBatch(),
+                tier.maxBytesRequired(),
+                tier.diskMaxStreamBytes(),
+                tier.memoryMaxStreamBytes(),
+                tier.maxAckPending(),
+                tier.maxConsumers(),
+                context.isClustered());
     }
 
     void register(StreamEntry entry) {
@@ -303,14 +283,10 @@ public final class JetStreamAccount {
      *
      * @throws JetStreamException if the change is refused; nothing has changed then
      */
-    public CompletableFuture<StreamEntry> update(StreamConfig requested, boolean pedantic) {
+    public CompletableFuture<StreamEntry> update(StreamConfigRequest request, String name) {
         context.lane().requireCurrent();
-        StreamEntry entry = require(requested.name());
-        StreamConfig before = entry.config();
-        StreamConfig config = StreamUpdateRules.forUpdate(
-                before, requested, pedantic, StreamRules.lookupIn(this), StreamRules.limitsOf(this));
-        requirePlaceFor(config, entry);
-        return change(entry, config);
+        StreamConfig config = admission().forUpdate(request, name);
+        return change(require(name), config);
     }
 
     /** Puts a configuration in force that was checked. */
@@ -366,5 +342,28 @@ public final class JetStreamAccount {
                 context.lane().execute(task);
             }
         };
+    }
+
+    private record RegisteredStreams(Map<String, StreamEntry> byName) implements AccountStreams {
+
+        @Override
+        public @Nullable StreamConfig find(String name) {
+            StreamEntry entry = byName.get(name);
+            return entry == null ? null : entry.config();
+        }
+
+        @Override
+        public List<StreamConfig> all() {
+            return byName.values().stream().map(StreamEntry::config).toList();
+        }
+
+        @Override
+        public List<StreamConfig> overlapping(List<String> subjects) {
+            SubjectSet wanted = SubjectSet.of(subjects);
+            return byName.values().stream()
+                    .filter(entry -> entry.subjects().overlaps(wanted))
+                    .map(StreamEntry::config)
+                    .toList();
+        }
     }
 }

@@ -64,7 +64,7 @@ final class RestoreChecks {
         for (Map.Entry<String, ConsumerArchive> consumer : consumers.entrySet()) {
             ConsumerConfig config = inKnownTier(consumer.getValue().config(), stream, account);
             try {
-                ServerLimits limits = StreamRules.limitsOf(account, ConsumerChecks.limitsOf(config, stream, account));
+                ServerLimits limits = account.serverLimits(ConsumerChecks.limitsOf(config, stream, account));
                 requireValid(consumer.getKey(), config, stream, limits);
                 ConsumerChecks.requirePlaceInTier(config, accepted, stream, account);
                 accepted.add(config);

@@ -163,8 +163,8 @@ public final class StreamConsumers {
             requested = SourcingConsumers.of(wanted, stream.config().retention(), nuid);
             requested = SourcingConsumers.keepStart(requested, consumers.get(nameOf(requested)));
         }
-        ServerLimits limits = StreamRules.limitsOf(
-                entry.account(), ConsumerChecks.limitsOf(requested, stream.config(), entry.account()));
+        ServerLimits limits =
+                entry.account().serverLimits(ConsumerChecks.limitsOf(requested, stream.config(), entry.account()));
         ConsumerConfig config = ConsumerConfigRules.forCreate(
                 requested, stream.config(), pedantic, limits, stream.coveredFilterOf(requested));
         String name = nameOf(config);

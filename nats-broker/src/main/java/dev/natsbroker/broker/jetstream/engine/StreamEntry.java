@@ -117,6 +117,11 @@ public final class StreamEntry {
         return answer;
     }
 
+    /** Completes when the stream listens to all of its subjects. */
+    public CompletableFuture<StreamEntry> whenListening() {
+        return ask(led -> led.stream().listening().thenApply(done -> this)).thenCompose(listening -> listening);
+    }
+
     private <T> void askNow(Function<StreamConsumers, T> question, CompletableFuture<T> answer) {
         StreamConsumers now = consumers;
         if (now == null) {

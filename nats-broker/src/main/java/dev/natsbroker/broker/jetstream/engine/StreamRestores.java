@@ -3,7 +3,6 @@ package dev.natsbroker.broker.jetstream.engine;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -25,30 +24,20 @@ public final class StreamRestores {
     }
 
     /**
-     * Begins to restore a stream.
+     * Begins to restore a stream that was {@link StreamAdmission#forRestore admitted}.
      *
-     * @throws JetStreamException if there is one of that name, the configuration is wrong by itself, or the limits allow no such stream
+     * @throws JetStreamException if this server has a stream of that name
      */
-    public StreamRestore begin(StreamConfig requested) {
+    public StreamRestore begin(StreamConfig config) {
         account.requireEnabled();
-        requireAbsent(requested.name());
-        StreamConfig config = StreamConfigRules.forCreate(
-                requested, false, StreamRules.lookupIn(account), StreamRules.limitsOf(account));
-        if (!account.context().isClustered()) { // a cluster checks against its catalog
-            account.requireAnotherStream();
-            account.requireReservable(config, null);
+        if (account.find(config.name()) != null) {
+            throw JetStreamError.STREAM_NAME_EXIST_RESTORE_FAILED.toException();
         }
         abort(config.name());
         Instant created = account.context().clock().now();
         StreamRestore restore = new StreamRestore(config, created, account.make(config, created));
         running.put(config.name(), restore);
         return restore;
-    }
-
-    private void requireAbsent(String name) {
-        if (account.find(name) != null) {
-            throw JetStreamError.STREAM_NAME_EXIST_RESTORE_FAILED.toException();
-        }
     }
 
     /**
@@ -62,9 +51,8 @@ public final class StreamRestores {
             throw JetStreamError.STREAM_NAME_EXIST_RESTORE_FAILED.toException();
         }
         try {
-            if (!account.context().isClustered()) { // a cluster checks against its catalog
-                account.requireAnotherStream();
-                account.requirePlaceFor(config, null);
+            if (!account.context().isClustered()) { // a cluster checks when it takes the stream into its catalog
+                account.admission().requireFits(config);
             }
         } catch (JetStreamException e) {
             abort(restore);

@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.jetstream.meta;
 
+import dev.natsbroker.broker.jetstream.engine.AccountStreams;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.subject.SubjectSet;
 import java.util.Collections;
 import java.util.List;
@@ -109,13 +111,29 @@ public final class Catalog {
         return entriesOf(account).values().stream().map(Entry::stream).toList();
     }
 
-    /** Those of them that take any of these subjects. */
-    public List<StreamRecord> overlapping(String account, List<String> subjects) {
-        SubjectSet wanted = SubjectSet.of(subjects);
-        return entriesOf(account).values().stream()
-                .filter(entry -> entry.subjects.overlaps(wanted))
-                .map(Entry::stream)
-                .toList();
+    /** The configurations of an account's streams, which follow the changes of this catalog. */
+    public AccountStreams configsOf(String account) {
+        return new AccountStreams() {
+            @Override
+            public @Nullable StreamConfig find(String name) {
+                Entry entry = entriesOf(account).get(name);
+                return entry == null ? null : entry.stream.config();
+            }
+
+            @Override
+            public List<StreamConfig> all() {
+                return streamsOf(account).stream().map(StreamRecord::config).toList();
+            }
+
+            @Override
+            public List<StreamConfig> overlapping(List<String> subjects) {
+                SubjectSet wanted = SubjectSet.of(subjects);
+                return entriesOf(account).values().stream()
+                        .filter(entry -> entry.subjects.overlaps(wanted))
+                        .map(entry -> entry.stream.config())
+                        .toList();
+            }
+        };
     }
 
     private Map<String, Entry> entriesOf(String account) {

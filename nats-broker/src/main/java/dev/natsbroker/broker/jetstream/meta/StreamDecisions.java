@@ -1,10 +1,10 @@
 package dev.natsbroker.broker.jetstream.meta;
 
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
+import dev.natsbroker.broker.jetstream.engine.StreamAdmission;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
-import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -35,35 +35,30 @@ public final class StreamDecisions {
     /** Creates a stream, in {@code cluster} if it can be placed there, or finds the same one. */
     public CompletableFuture<Long> create(JetStreamAccount account, StreamConfigRequest request, String cluster) {
         return meta.group().decide(change -> {
-            Admission admission = new Admission(catalog, account);
-            StreamConfig config = admission.forCreate(request.config(), request.pedantic());
-            StreamConfig existing = admission.find(config.name());
-            if (existing == null) {
-                admission.requirePlace(config);
+            StreamConfig config = admission(account).forCreate(request.config(), request.pedantic());
+            if (catalog.find(new StreamKey(account.name(), config.name())) == null) {
                 Assignment assignment =
                         meta.placer(account.name(), config, cluster).place(change);
                 change.streams()
                         .add(new StreamRecord(account.name(), meta.clock().now(), config, assignment, null));
-            } else if (!StreamConfigRules.isSame(config, existing)) {
-                throw JetStreamError.STREAM_NAME_EXIST.toException();
             }
         });
     }
 
-    /** Fails if a stream with this configuration could not be created now. Decides nothing. */
-    public void requireCreatable(JetStreamAccount account, StreamConfig requested) {
-        Admission admission = new Admission(catalog, account);
-        StreamConfig config = admission.forCreate(requested, false);
-        admission.requirePlace(config);
-        meta.placer(account.name(), config, "").place(CatalogChange.empty(catalog.revision() + 1));
+    /** The checks of an account's streams against the catalog. */
+    public StreamAdmission admission(JetStreamAccount account) {
+        return new StreamAdmission(account, catalog.configsOf(account.name()));
+    }
+
+    /** Fails if no servers can take a stream with this configuration now. Decides nothing. */
+    public void requirePlaceable(String account, StreamConfig config) {
+        meta.placer(account, config, "").place(CatalogChange.empty(catalog.revision() + 1));
     }
 
     /** Changes a stream; it moves if its servers do not fit any more. */
     public CompletableFuture<Long> update(JetStreamAccount account, StreamConfigRequest request, String name) {
         return meta.group().decide(change -> {
-            Admission admission = new Admission(catalog, account);
-            StreamConfig config = admission.forUpdate(request, name);
-            admission.requirePlace(config);
+            StreamConfig config = admission(account).forUpdate(request, name);
             change.streams()
                     .add(placedFor(catalog.require(new StreamKey(account.name(), name)), config, change)
                             .with(config));
@@ -90,7 +85,7 @@ public final class StreamDecisions {
         }
         if (config.maxBytes() > stream.config().maxBytes()
                 && !placer.hasSpace(stream.assignment().servers())) {
-            throw Admission.noSpaceFor(config);
+            throw StreamAdmission.noSpaceFor(config);
         }
         return stream;
     }
@@ -121,7 +116,9 @@ public final class StreamDecisions {
             if (known != null) {
                 throw JetStreamError.STREAM_NAME_EXIST_RESTORE_FAILED.toException();
             }
-            if (!catalog.overlapping(found.account, found.config.subjects()).isEmpty()) {
+            if (!catalog.configsOf(found.account)
+                    .overlapping(found.config.subjects())
+                    .isEmpty()) {
                 throw JetStreamError.STREAM_SUBJECT_OVERLAP.toException();
             }
             Assignment assignment = new Assignment(change.revision(), Assignment.NO_GROUP, List.of(found.server));

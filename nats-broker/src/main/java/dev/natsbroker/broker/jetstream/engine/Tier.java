@@ -1,4 +1,4 @@
-package dev.natsbroker.broker.jetstream.meta;
+package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.jetstream.model.StorageType;
@@ -59,30 +59,29 @@ public record Tier(JetStreamAccountOptions limits, int replicas) {
     }
 
     /** What they reserve of the limit. */
-    public long reserved(List<StreamRecord> streams, boolean memory) {
+    public long reserved(List<StreamConfig> streams, boolean memory) {
         return configs(streams, memory)
                 .mapToLong(config -> weightOf(config.numReplicas()) * Math.max(0, config.maxBytes()))
                 .sum();
     }
 
     /** The sum of their {@code max_bytes}, whatever their replicas: what an account's info shows as reserved. */
-    public long maxBytes(List<StreamRecord> streams, boolean memory) {
+    public long maxBytes(List<StreamConfig> streams, boolean memory) {
         return configs(streams, memory)
                 .mapToLong(config -> Math.max(0, config.maxBytes()))
                 .sum();
     }
 
-    private Stream<StreamConfig> configs(List<StreamRecord> streams, boolean memory) {
+    private Stream<StreamConfig> configs(List<StreamConfig> streams, boolean memory) {
         return streams.stream()
-                .map(StreamRecord::config)
                 .filter(config ->
                         (config.storage() == StorageType.MEMORY) == memory && weightOf(config.numReplicas()) > 0);
     }
 
     /** How many they are. */
-    public long count(List<StreamRecord> streams) {
+    public long count(List<StreamConfig> streams) {
         return streams.stream()
-                .filter(stream -> weightOf(stream.config().numReplicas()) > 0)
+                .filter(stream -> weightOf(stream.numReplicas()) > 0)
                 .count();
     }
 }

@@ -1,0 +1,188 @@
+package dev.natsbroker.broker.jetstream.api;
+
+import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
+import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
+import dev.natsbroker.broker.jetstream.cluster.StreamQueries;
+import dev.natsbroker.broker.jetstream.engine.AccountStreams;
+import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
+import dev.natsbroker.broker.jetstream.engine.StreamEntry;
+import dev.natsbroker.broker.jetstream.info.StreamAlternate;
+import dev.natsbroker.broker.jetstream.meta.Catalog;
+import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
+import dev.natsbroker.broker.jetstream.meta.StreamDecisions;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
+import dev.natsbroker.broker.jetstream.model.Usage;
+import dev.natsbroker.broker.jetstream.peer.Retries;
+import dev.natsbroker.broker.json.GoJson;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The streams of a cluster: the meta leader decides in the catalog, and asks the leaders of the streams for their infos.
+ *
+ * @param context of the API
+ * @param node this server
+ */
+record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements StreamAdmin {
+
+    private static final Duration ADOPTION_TIMEOUT = Duration.ofSeconds(4);
+
+    @Override
+    public CompletableFuture<Created> create(JetStreamAccount account, StreamConfigRequest request) {
+        StreamKey key = new StreamKey(account.name(), request.config().name());
+        boolean isNew = catalog().find(key) == null;
+        return queries()
+                .originOf(key)
+                .thenCompose(cluster -> decisions().create(account, request, cluster))
+                .thenCompose(revision -> infoOf(key))
+                .thenApply(info -> new Created(info, isNew));
+    }
+
+    /** The stream's leader checks the update against the consumers, which the catalog does not have. */
+    @Override
+    public CompletableFuture<String> update(JetStreamAccount account, StreamConfigRequest request, String name) {
+        StreamKey key = new StreamKey(account.name(), name);
+        StreamConfig config = decisions().admission(account).forUpdate(request, name);
+        return queries()
+                .check(catalog().require(key), config)
+                .thenCompose(fits -> decisions().update(account, request, name))
+                .thenCompose(revision -> infoOf(key));
+    }
+
+    /** The stream's leader answers the query for its info when it has stopped the stream. */
+    @Override
+    public CompletableFuture<?> delete(JetStreamAccount account, String name) {
+        StreamRecord stream = catalog().require(new StreamKey(account.name(), name));
+        return decisions()
+                .delete(stream.key())
+                .thenCompose(revision -> queries().infos(List.of(stream)));
+    }
+
+    @Override
+    public CompletableFuture<?> deleteAll(String account) {
+        return decisions().deleteAll(account);
+    }
+
+    /** The meta leader restores the stream as a single server does. The cluster then adopts it, and moves it to where it belongs. */
+    @Override
+    public Restore admitRestore(JetStreamAccount account, StreamConfig requested) {
+        StreamKey key = new StreamKey(account.name(), requested.name());
+        CompletableFuture<String> origin = queries().originOf(key);
+        StreamConfig config = decisions().admission(account).forRestore(requested);
+        decisions().requirePlaceable(account.name(), config);
+        return new Restore(config, (restored, localInfo) -> adopt(restored, key, origin));
+    }
+
+    private CompletableFuture<String> adopt(StreamEntry restored, StreamKey key, CompletableFuture<String> origin) {
+        Catalog catalog = catalog();
+        return member().adopt(restored)
+                .thenCompose(offered -> node.attempts().await(ADOPTION_TIMEOUT, () -> catalog.find(key) != null))
+                .thenCompose(isKnown -> {
+                    if (!catalog.require(key).created().equals(restored.created())) {
+                        throw JetStreamError.STREAM_NAME_EXIST_RESTORE_FAILED.toException();
+                    }
+                    // If servers have left since the restore began, it stays here until there are enough.
+                    return origin.thenCompose(cluster -> new MoveDecisions(member().meta()).placeAdopted(key, cluster))
+                            .exceptionally(failure -> 0L);
+                })
+                .thenCompose(revision -> infoOf(key));
+    }
+
+    @Override
+    public AccountStreams streams(JetStreamAccount account) {
+        return catalog().configsOf(account.name());
+    }
+
+    /** The catalog holds only what is committed. */
+    @Override
+    public CompletableFuture<Listing> list(JetStreamAccount account, List<StreamConfig> streams) {
+        return CompletableFuture.completedFuture(new Listing(streams, page -> infosOf(account.name(), page.items())));
+    }
+
+    private CompletableFuture<Infos> infosOf(String account, List<StreamConfig> page) {
+        List<StreamRecord> streams = page.stream()
+                .map(config -> catalog().require(new StreamKey(account, config.name())))
+                .toList();
+        ClusterMember member = member();
+        return queries()
+                .listed(streams)
+                .thenCompose(infos -> queries()
+                        .offline(streams.stream()
+                                .filter(stream ->
+                                        !infos.containsKey(stream.config().name()))
+                                .toList())
+                        .thenApplyAsync(offline -> infosOf(streams, infos, offline, member), context.writer()));
+    }
+
+    /** A stream whose servers are offline is both shown and missing, as with nats-server. */
+    private static Infos infosOf(
+            List<StreamRecord> streams, Map<String, String> infos, Map<String, String> offline, ClusterMember member) {
+        List<String> shown = new ArrayList<>();
+        List<String> missing = new ArrayList<>();
+        for (StreamRecord stream : streams) {
+            String info = infos.get(stream.config().name());
+            if (info != null) {
+                shown.add(info);
+                continue;
+            }
+            missing.add(stream.config().name());
+            if (stream.assignment().isOfflineIn(member.meta().livePeers())) {
+                shown.add(GoJson.compactText(member.catalogInfos().ofOffline(stream)));
+            }
+        }
+        return new Infos(shown, missing, offline);
+    }
+
+    @Override
+    public List<Usage> usage(JetStreamAccount account) {
+        return member().meta().livePeers().usage().stream()
+                .filter(each -> each.account().equals(account.name()))
+                .toList();
+    }
+
+    @Override
+    public List<StreamAlternate> alternates(StreamKey stream) {
+        return member().catalogInfos().alternatesOf(stream);
+    }
+
+    @Override
+    public CompletableFuture<?> confirmLeadership(StreamKey stream) {
+        return Retries.guarded(
+                () -> queries().confirmLead(catalog().require(stream).key()));
+    }
+
+    @Override
+    public boolean leads(StreamKey stream) {
+        return queries().runsHere(stream);
+    }
+
+    /** No request reaches a handler before the server has joined its cluster. */
+    @Override
+    public ClusterMember member() {
+        return Objects.requireNonNull(node.member());
+    }
+
+    private CompletableFuture<String> infoOf(StreamKey key) {
+        return queries().info(key, context.serverVersion());
+    }
+
+    private StreamDecisions decisions() {
+        return new StreamDecisions(member().meta());
+    }
+
+    private Catalog catalog() {
+        return member().meta().catalog();
+    }
+
+    private StreamQueries queries() {
+        return member().queries();
+    }
+}

@@ -1,0 +1,97 @@
+package dev.natsbroker.broker.jetstream.api;
+
+import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
+import dev.natsbroker.broker.jetstream.engine.AccountStreams;
+import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
+import dev.natsbroker.broker.jetstream.engine.StreamEntry;
+import dev.natsbroker.broker.jetstream.info.StreamAlternate;
+import dev.natsbroker.broker.jetstream.info.StreamInfo;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
+import dev.natsbroker.broker.jetstream.model.Usage;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * Decides which streams exist: this server alone ({@link LocalStreamAdmin}), or the meta group of its cluster ({@link ClusterStreamAdmin}). The
+ * handlers of the API know no other difference between the two.
+ *
+ * <p>Called on the control lane. The futures complete on any lane, once the change is durable. An info is the JSON of a stream info, because in a
+ * cluster it comes from the stream's leader.
+ */
+interface StreamAdmin {
+
+    /**
+     * A stream that exists now.
+     *
+     * @param info its info
+     * @param didCreate what the response says in {@code did_create}
+     */
+    record Created(String info, boolean didCreate) {}
+
+    /**
+     * The streams of one moment.
+     *
+     * @param streams those that exist
+     * @param infos gets the infos of a page of them
+     */
+    record Listing(List<StreamConfig> streams, Function<ListPage<StreamConfig>, CompletableFuture<Infos>> infos) {}
+
+    /**
+     * A page of the stream list.
+     *
+     * @param infos of the streams that could be shown
+     * @param missing the names of those that did not respond
+     * @param offline why streams are not served, by name
+     */
+    record Infos(List<String> infos, Collection<String> missing, Map<String, String> offline) {}
+
+    /**
+     * A restore that was admitted.
+     *
+     * @param config the configuration to restore, with its defaults
+     * @param completion called on the control lane with the restored stream and its local info; returns the info for the client
+     */
+    record Restore(StreamConfig config, BiFunction<StreamEntry, StreamInfo, CompletableFuture<String>> completion) {}
+
+    /** Creates a stream, or finds one with the same configuration. */
+    CompletableFuture<Created> create(JetStreamAccount account, StreamConfigRequest request);
+
+    /** Updates a stream; returns its info. */
+    CompletableFuture<String> update(JetStreamAccount account, StreamConfigRequest request, String name);
+
+    /** Deletes a stream with its consumers. */
+    CompletableFuture<?> delete(JetStreamAccount account, String name);
+
+    /** Begins to delete all streams of an account. */
+    CompletableFuture<?> deleteAll(String account);
+
+    /** Checks a stream that is about to be restored on this server. */
+    Restore admitRestore(JetStreamAccount account, StreamConfig requested);
+
+    /** The streams of an account, including those whose creation is not durable yet. */
+    AccountStreams streams(JetStreamAccount account);
+
+    /** Lists these streams of an account, once the changes that are pending now are durable. */
+    CompletableFuture<Listing> list(JetStreamAccount account, List<StreamConfig> streams);
+
+    /** What an account's streams and consumers use. */
+    List<Usage> usage(JetStreamAccount account);
+
+    /** The streams in other clusters that have the same messages. */
+    List<StreamAlternate> alternates(StreamKey stream);
+
+    /** Completes when a quorum has confirmed, after this call, that this server leads the stream. */
+    CompletableFuture<?> confirmLeadership(StreamKey stream);
+
+    /** Whether this server still leads the stream. */
+    boolean leads(StreamKey stream);
+
+    /** This server as a member of its cluster; a single server rejects the request that needs it. */
+    ClusterMember member();
+}

@@ -1,0 +1,151 @@
+package dev.natsbroker.broker.jetstream.engine;
+
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.jetstream.model.StorageType;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
+import dev.natsbroker.broker.jetstream.rules.ServerLimits;
+import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
+import dev.natsbroker.broker.jetstream.rules.StreamUpdateRules;
+import java.util.List;
+
+/**
+ * Decides whether an account may have a stream: checks its configuration, its subjects against those of the other streams, and the limits of
+ * its tier. Each method throws a {@link JetStreamException} for a rejected stream, and changes nothing. Used on the control lane.
+ *
+ * <p>A single server and a cluster apply the same checks. Only their order differs, as in nats-server, which decides the error of a request that
+ * fails several.
+ *
+ * @param account the stream's account
+ * @param streams the streams that it has
+ */
+public record StreamAdmission(JetStreamAccount account, AccountStreams streams) {
+
+    /** The configuration to create, with its defaults. A stream of that name may exist if it has the same. */
+    public StreamConfig forCreate(StreamConfig requested, boolean pedantic) {
+        StreamConfig existing = streams.find(requested.name());
+        if (existing == null && !isClustered()) {
+            requireBelowMaxStreams(requested);
+        }
+        StreamConfig config = StreamConfigRules.forCreate(requested, pedantic, streams, limitsOf(requested));
+        if (existing == null) {
+            requireFits(config);
+        } else if (!StreamConfigRules.isSame(config, existing)) {
+            throw JetStreamError.STREAM_NAME_EXIST.toException();
+        }
+        return config;
+    }
+
+    /** The configuration of the stream with this name after the update. */
+    public StreamConfig forUpdate(StreamConfigRequest request, String name) {
+        ServerLimits limits = limitsOf(request.config());
+        StreamUpdateRules.checkRequest(request.config(), name, request.pedantic(), streams, limits);
+        StreamConfig before = streams.find(name);
+        if (before == null) {
+            throw JetStreamError.STREAM_NOT_FOUND.toException();
+        }
+        StreamConfig config =
+                StreamUpdateRules.forUpdate(before, request.config(), request.pedantic(), streams, limits);
+        requireFits(config);
+        return config;
+    }
+
+    /** The configuration of a stream whose restore begins. Its subjects may still be taken: see {@link #requireFits}. */
+    public StreamConfig forRestore(StreamConfig requested) {
+        if (streams.find(requested.name()) != null) {
+            throw JetStreamError.STREAM_NAME_EXIST_RESTORE_FAILED.toException();
+        }
+        StreamConfig config = StreamConfigRules.forCreate(requested, false, streams, limitsOf(requested));
+        if (isClustered()) {
+            requireFits(config);
+        } else {
+            requireWithinLimits(config);
+        }
+        return config;
+    }
+
+    /** Checks a valid configuration against the account's other streams and its limits. */
+    public void requireFits(StreamConfig config) {
+        if (isClustered()) {
+            requireOwnSubjects(config);
+            requireWithinLimits(config);
+        } else {
+            requireWithinLimits(config);
+            requireOwnSubjects(config);
+        }
+    }
+
+    private void requireOwnSubjects(StreamConfig config) {
+        if (!without(config, streams.overlapping(config.subjects())).isEmpty()) {
+            throw JetStreamError.STREAM_SUBJECT_OVERLAP.toException();
+        }
+    }
+
+    /** An update that asks for nothing more passes even if the limits were lowered since. */
+    private void requireWithinLimits(StreamConfig config) {
+        StreamConfig before = streams.find(config.name());
+        if (before == null || before.numReplicas() != config.numReplicas()) {
+            requireBelowMaxStreams(config);
+            requireReservable(config, 0);
+        } else if (config.maxBytes() > Math.max(0, before.maxBytes())) {
+            requireReservable(config, AccountResources.reservationOf(before));
+        }
+    }
+
+    private void requireBelowMaxStreams(StreamConfig config) {
+        Tier tier = tierOf(config);
+        int max = tier.limits().maxStreams();
+        if (max > 0 && tier.count(without(config, streams.all())) >= max) {
+            throw JetStreamError.MAXIMUM_STREAMS_LIMIT.toException();
+        }
+    }
+
+    /** In a cluster, the placement checks the space of the servers. */
+    private void requireReservable(StreamConfig config, long reservedBefore) {
+        long more = AccountResources.reservationOf(config) - reservedBefore;
+        if (!fitsTier(config) || !(isClustered() || account.context().usage().canReserve(config.storage(), more))) {
+            throw noSpaceFor(config);
+        }
+    }
+
+    /** A stream without {@code max_bytes} counts as one byte, so that a tier that is fully reserved takes no further stream. */
+    private boolean fitsTier(StreamConfig config) {
+        Tier tier = tierOf(config);
+        boolean memory = config.storage() == StorageType.MEMORY;
+        long max = tier.bytesMax(memory);
+        if (max < 0) {
+            return true;
+        }
+        long left = max - tier.reserved(without(config, streams.all()), memory);
+        return Math.max(1, config.maxBytes()) <= left / tier.weightOf(config.numReplicas());
+    }
+
+    /** The error for a stream whose {@code max_bytes} cannot be reserved. */
+    public static JetStreamException noSpaceFor(StreamConfig config) {
+        return (config.storage() == StorageType.MEMORY
+                        ? JetStreamError.MEMORY_RESOURCES_EXCEEDED
+                        : JetStreamError.STORAGE_RESOURCES_EXCEEDED)
+                .toException();
+    }
+
+    private ServerLimits limitsOf(StreamConfig config) {
+        return account.serverLimits(tierOf(config).limits());
+    }
+
+    private Tier tierOf(StreamConfig config) {
+        Tier tier = Tier.of(account.resources().limits(), Math.max(1, config.numReplicas()));
+        if (tier == null) {
+            throw JetStreamError.NO_LIMITS.toException();
+        }
+        return tier;
+    }
+
+    private boolean isClustered() {
+        return account.context().isClustered();
+    }
+
+    private static List<StreamConfig> without(StreamConfig config, List<StreamConfig> all) {
+        return all.stream().filter(other -> !other.name().equals(config.name())).toList();
+    }
+}
