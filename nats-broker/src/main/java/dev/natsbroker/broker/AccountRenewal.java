@@ -20,11 +20,11 @@ final class AccountRenewal {
     private Timers.@Nullable Timer timer;
 
     /** @param renew reads the accounts again; takes too long for the lane */
-    AccountRenewal(Machine machine, ControlLane control, BrokerClock clock, ServerLog log, Runnable renew) {
+    AccountRenewal(Environment environment, ControlLane control, Runnable renew) {
         this.control = control;
-        this.worker = machine.occasionalThread("nats-accounts");
-        this.clock = clock;
-        this.log = log;
+        this.worker = environment.machine().occasionalThread("nats-accounts");
+        this.clock = environment.clock();
+        this.log = environment.log();
         this.renew = renew;
     }
 

@@ -1,350 +1,204 @@
 package dev.natsbroker.broker;
 
 import dev.natsbroker.broker.account.Accounts;
-import dev.natsbroker.broker.auth.ConnectionAdmission;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.OptionsDifference;
 import dev.natsbroker.broker.connection.Clients;
-import dev.natsbroker.broker.disk.Disk;
-import dev.natsbroker.broker.jwt.AccountResolver;
-import dev.natsbroker.broker.jwt.OperatorMode;
-import dev.natsbroker.broker.jwt.TokenAuthenticator;
-import dev.natsbroker.broker.lane.LaneFailures;
-import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.monitoring.BrokerView;
-import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.MonitoringServer;
 import dev.natsbroker.broker.monitoring.SharedPages;
 import dev.natsbroker.broker.monitoring.pages.MonitoringPages;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.MemoryWatch;
-import dev.natsbroker.broker.runtime.Moment;
-import dev.natsbroker.broker.runtime.ServerLog;
-import dev.natsbroker.broker.system.Administration;
 import dev.natsbroker.broker.transport.BindFailedException;
-import dev.natsbroker.broker.transport.ClientListener;
 import dev.natsbroker.broker.transport.Network;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of a running broker and the order in which they start and stop.
- *
- * <p>Life: made → started → (lame duck →) stopped. Changes of that state, and reloads, are made one at a time under a lock: they
- * are rare, and each touches several parts that have to agree.
+ * Opens the services of a broker, and takes them through its life: started, reloaded, in lame duck mode, stopped. These changes are rare and
+ * touch several services, so they are made one at a time under a lock.
  */
-final class BrokerRuntime implements BrokerView {
-    private final BrokerClock clock;
-    private final ServerLog log;
-    private final RandomGenerator random;
-    private final Disk disk;
-    private final Machine machine;
-    private final Interceptors interceptors;
+final class BrokerRuntime {
     private final ReentrantLock lifecycle = new ReentrantLock();
     private final CountDownLatch stopped = new CountDownLatch(1);
-    private final String serverId;
+    private final Services services = new Services();
     private final LoginServices logins;
-    private final Moment startedAt;
-    private final AccountSetup accountSetup;
-    private final Sharing sharing;
-    private final MemoryWatch memory;
-    private final Network network;
-    private final ExecutorService authExecutor;
-    private final ControlLane control;
-    private final AccountRenewal renewal;
-    private final Clients clients;
-    private final SettingsPublisher settings;
-    private final SharedPages pages = new SharedPages(MonitoringPages::new);
-    private final @Nullable Runnable reloadOnRequest;
-    private volatile @Nullable SystemService system;
-    private volatile @Nullable JetStreamService jetStream;
+    private final ServerConfiguration initial;
+    private final AuthService auth;
+    private final BrokerState state;
+    private final ServerContext server;
     private volatile @Nullable ClusterService cluster;
-    private volatile BrokerOptions options;
-    private volatile Preparation inForce;
-    private volatile Moment optionsLoadedAt;
-    private volatile @Nullable ClientListener listener;
-    private final WebSocketPort webSocket = new WebSocketPort();
-    private volatile @Nullable MonitoringServer monitoring;
-    private volatile boolean running;
-    private volatile boolean lameDuck;
 
-    BrokerRuntime(
-            BrokerOptions given,
-            BrokerClock clock,
-            RandomGenerator random,
-            ServerLog log,
-            Disk disk,
-            Machine machine,
-            Interceptors interceptors,
-            @Nullable Runnable reloadOnRequest) {
-        this.authExecutor = machine.thread("nats-auth");
-        this.machine = machine;
-        this.logins = LoginServices.of(given, clock, random, log, authExecutor, this::clusterName);
-        this.serverId = logins.serverId();
-        Preparation prepared = Preparation.of(given, clock, random, log, authExecutor, disk, logins);
-        BrokerOptions options = prepared.options();
-        this.inForce = prepared;
-        this.options = options;
-        this.clock = clock;
-        this.log = log;
-        this.random = random;
-        this.disk = disk;
-        this.interceptors = interceptors;
-        this.reloadOnRequest = reloadOnRequest;
-        this.startedAt = Moment.now(clock);
-        this.memory = new MemoryWatch(clock);
-        this.optionsLoadedAt = startedAt;
-        this.accountSetup = new AccountSetup(options, random);
-        this.network = machine.network(options.engine(), clock, random);
-        this.control = ControlLane.start(
-                machine, network.contexts().get(0).publishingThreads(), clock, random, new LaneFailures(log, memory));
-        this.renewal = new AccountRenewal(machine, control, clock, log, this::renewAccounts);
-        AccountResolver finder = logins.finder();
-        if (finder != null) {
-            finder.connect(renewal.worker(), this::renewAccounts, () -> Objects.requireNonNull(inForce.operator()));
-        }
-        this.sharing = new Sharing(
-                accountSetup.accounts(), clock, random, serverId(), serverName(), this::clusterName, control);
-        sharing.apply(options);
-        this.clients = new Clients(
-                SettingsPublisher.initial(options, prepared.admission(), serverId),
-                this::admission,
-                accountSetup.accounts(),
-                log,
+    /**
+     * Checks the options, and sets up what every broker has: event loops, accounts and authentication.
+     *
+     * @throws IllegalArgumentException if the options cannot be used
+     */
+    BrokerRuntime(BrokerOptions given, Environment environment) {
+        this.logins = LoginServices.of(given, environment, this::clusterName);
+        this.initial = ConfigurationCheck.load(given, environment, logins);
+        BrokerOptions options = initial.options();
+        BrokerClock clock = environment.clock();
+        MemoryWatch memory = new MemoryWatch(clock);
+        Network network = environment.machine().network(options.engine(), clock, environment.random());
+        ControlLane control =
+                ControlLane.start(environment, network.contexts().get(0).publishingThreads(), memory);
+        Accounts accounts = services.add(
+                        new AccountService(options, environment, logins.serverId(), this::clusterName, control))
+                .accounts();
+        this.auth = new AuthService(initial, logins, environment, control, this::reloadAccounts);
+        Clients clients = new Clients(
+                ClientService.initialSettings(initial, logins.serverId()),
+                auth::admission,
+                accounts,
+                environment.log(),
                 clock,
-                random,
+                environment.random(),
                 memory);
-        this.settings = new SettingsPublisher(this, webSocket);
+        this.state = services.add(new BrokerState(
+                options, clock, logins.serverId(), clients, accounts, network.contexts(), memory, auth::accountToken));
+        this.server = new ServerContext(environment, state, network, control, memory);
     }
 
-    void start() {
-        new StartBanner(this, log).printHead();
-        try {
-            startJetStream();
-            startMonitoring();
-            logins.requests()
-                    .connect(accounts(), control, new LaneFailures(log, memory), LoginServices.timeout(options));
-            webSocket.open(options, inForce.webSocketTls(), network, clients, log, interceptors);
-            SystemService services = SystemService.start(
-                    this, machine, control, pages, random, log, new LaneFailures(log, memory), administration());
-            system = services;
-            ClusterService others = options.hasOtherServers()
-                    ? ClusterService.open(this, network, webSocket, random, log, authExecutor, services)
-                    : null;
-            cluster = others;
-            ClientListener bound = ClientListener.bind(
-                    options.listen().host(),
-                    Math.max(0, options.listen().port()),
-                    network,
-                    clients,
-                    inForce.tls(),
-                    options.listen().proxyProtocol(),
-                    interceptors.channels());
-            listener = bound;
-            settings.publish();
-            bound.accept();
-            webSocket.accept();
-            if (others != null) {
-                others.start();
-                Optional.ofNullable(jetStream).ifPresent(JetStreamService::joinOthers);
-            }
-        } catch (BindFailedException | IOException e) {
-            release();
-            throw new BrokerStartException(String.valueOf(e.getMessage()), e);
-        } catch (RuntimeException e) {
-            release();
-            throw e;
-        }
-        running = true;
-        renewal.expectAt(accountsChangeAt());
-        new StartBanner(this, log).printReady();
+    /**
+     * Makes the checks of a start without opening a port or the store.
+     *
+     * @throws IllegalArgumentException if the options cannot be used
+     */
+    static void check(BrokerOptions options, Environment environment) {
+        ConfigurationCheck.load(options, environment, null);
     }
 
-    private Administration administration() {
-        return new Administration(
-                reloadOnRequest,
-                logins.registry(() -> options.authorization().operator(), disk, this::renewAccounts),
-                () -> operatorMode().map(OperatorMode::trusted).orElse(List.of()));
-    }
-
-    private void startJetStream() throws IOException {
-        if (options.jetStream().enabled()) {
-            jetStream = JetStreamService.start(this, control, random, log, disk, interceptors.jetStream(), memory);
-        }
-    }
-
-    private void startMonitoring() {
-        if (options.monitor().enabled()) {
-            monitoring = MonitoringServer.start(this, log, pages);
-        }
-    }
-
-    /** Other servers have joined the cluster or left it: tells the clients. Called on an event loop. */
-    void clusterChanged() {
-        settings.publish();
-        clients.announceInfo();
-    }
-
-    void reload(BrokerOptions given) {
-        apply(given);
-        Optional.ofNullable(logins.finder()).ifPresent(finder -> operatorMode().ifPresent(finder::findAgain));
-    }
-
-    private void apply(BrokerOptions given) {
-        lifecycle.lock(); // first of all: a reload must not bring back what another one has read before
-        try {
-            Preparation prepared = Preparation.of(given, clock, random, log, authExecutor, disk, logins);
-            BrokerOptions newOptions = prepared.options();
-            OptionsDifference difference = OptionsDifference.between(options, newOptions);
-            difference.requireReloadable();
-            ClusterService others = cluster;
-            // The last of what may refuse: from here on everything is applied.
-            Runnable ofOthers = others == null ? () -> {} : others.prepare(newOptions);
-            accountSetup.apply(newOptions);
-            sharing.apply(newOptions);
-            options = newOptions;
-            JetStreamService streams = jetStream;
-            if (streams != null) {
-                streams.apply(newOptions);
-            }
-            SystemService services = system;
-            if (services != null) {
-                services.services().serveAccounts();
-            }
-            optionsLoadedAt = Moment.now(clock);
-            ClientListener bound = listener;
-            if (bound != null) {
-                bound.useTls(prepared.tls());
-            }
-            webSocket.useTls(prepared.webSocketTls());
-            inForce = prepared;
-            ofOthers.run();
-            settings.publish();
-            renewal.expectAt(accountsChangeAt());
-            difference.reloaded().forEach(change -> log.info("Reloaded: " + change));
-        } finally {
-            lifecycle.unlock();
-        }
-    }
-
-    /** Reads the accounts of operator mode again. */
-    private void renewAccounts() {
+    /**
+     * Opens and starts the services; nothing stays open if one fails.
+     *
+     * @param reloadOnRequest reads the configuration again for a request in the system account; null to reject such requests
+     * @throws IOException if the store cannot be used
+     * @throws BindFailedException if a port cannot be opened
+     */
+    void start(@Nullable Runnable reloadOnRequest) throws IOException {
+        StartBanner banner = new StartBanner(state, server.log());
+        banner.printHead(server.network().transport());
         lifecycle.lock();
         try {
-            if (stopped.getCount() > 0) {
-                apply(options);
-            }
-        } finally {
-            lifecycle.unlock();
-        }
-    }
-
-    /** When accounts share something else than now, in seconds since 1970; 0 for never. */
-    private long accountsChangeAt() {
-        return operatorMode().map(OperatorMode::changesAt).orElse(0L);
-    }
-
-    private Optional<OperatorMode> operatorMode() {
-        return Optional.ofNullable(inForce.operator()).map(TokenAuthenticator::mode);
-    }
-
-    @Override
-    public String accountToken(String account) {
-        return operatorMode().map(mode -> mode.tokenOf(account)).orElse("");
-    }
-
-    void enterLameDuckMode() {
-        lifecycle.lock();
-        try {
-            if (lameDuck || !running) {
-                return;
-            }
-            lameDuck = true;
-            log.info("Entering lame duck mode, stop accepting new clients");
-            closeListener();
-            ClusterService others = cluster;
-            if (others != null) {
-                Optional.ofNullable(jetStream).ifPresent(JetStreamService::leaveOthers);
-                others.leave();
-            }
-            settings.publish();
-            clients.announceInfo();
-            tellThatLeaving("LAMEDUCK");
-        } finally {
-            lifecycle.unlock();
-        }
-        new LameDuck(this, log).start();
-    }
-
-    void stop() {
-        lifecycle.lock();
-        try {
-            if (stopped.getCount() == 0) {
-                return;
-            }
-            running = false;
-            log.info("Initiating Shutdown...");
+            openServices(reloadOnRequest);
+            services.start();
+            state.markRunning(true);
+        } catch (IOException | RuntimeException e) {
             release();
-            log.info("Server Exiting.."); // before the process may end
             stopped.countDown();
+            throw e;
         } finally {
             lifecycle.unlock();
         }
+        banner.printReady();
     }
 
-    /** Ends every part that was started. */
-    private void release() {
-        closeListener();
-        JetStreamService streams = jetStream;
-        if (streams != null) {
-            streams.stop(); // first: clients that wait for messages are notified
+    /**
+     * The order matters: no port is bound before the store is recovered, a reload serves a new account before it admits the account's users, and
+     * clients have their settings before a port accepts them.
+     */
+    private void openServices(@Nullable Runnable reloadOnRequest) throws IOException {
+        BrokerOptions options = state.options();
+        SharedPages pages = new SharedPages(MonitoringPages::new);
+        JetStreamService jetStream = null;
+        if (options.jetStream().enabled()) {
+            jetStream = services.add(JetStreamService.open(server, this::topology, auth::lookUp));
+            state.show(jetStream);
         }
-        tellThatLeaving("SHUTDOWN");
-        clients.closeAll();
-        ClusterService others = cluster;
-        if (others != null) {
-            others.close();
+        if (options.monitor().enabled()) {
+            state.show(services.add(MonitoringPort.open(server, pages)));
         }
-        MonitoringServer http = monitoring;
-        if (http != null) {
-            http.close();
+        logins.connect(server);
+        SystemService system = services.add(new SystemService(server, pages, auth.administration(reloadOnRequest)));
+        services.add(auth);
+        ClientService clients = services.add(new ClientService(state, auth::admission));
+        WebSocketPort webSocket = null;
+        if (options.webSocket().enabled()) {
+            webSocket = services.add(WebSocketPort.open(server, initial.webSocketTls()));
+            state.show(webSocket);
         }
-        authExecutor.shutdownNow();
-        SystemService services = system;
-        if (services != null) {
-            services.close();
+        state.show(services.add(ClientPort.open(server, initial.tls())));
+        if (options.hasOtherServers()) {
+            ClusterService others = services.add(new ClusterService(server, auth::admission, logins.worker(), clients));
+            others.watchLeafNodes(system.leafWatcher());
+            if (webSocket != null) {
+                others.acceptLeafNodesAt(webSocket.listener());
+            }
+            cluster = others;
+            state.show(others);
         }
-        renewal.close();
-        control.close();
-        network.close();
-    }
-
-    private void tellThatLeaving(String how) {
-        SystemService services = system;
-        if (services != null) {
-            services.services().leaving(how);
-        }
-    }
-
-    private void closeListener() {
-        webSocket.close();
-        ClientListener bound = listener;
-        if (bound != null) {
-            bound.close();
+        if (jetStream != null) {
+            services.add(jetStream.membership());
         }
     }
 
+    /** What the broker shows of itself. */
+    BrokerView view() {
+        return state;
+    }
+
+    /** The server of the monitoring pages; null without one. */
+    @Nullable
+    MonitoringServer monitoring() {
+        return state.monitoring();
+    }
+
+    /** Applies what differs from the options in force; see {@link Service#prepareReload}. */
+    void reload(BrokerOptions given) {
+        locked(() -> apply(given));
+        auth.lookUpAgain();
+    }
+
+    private void reloadAccounts() {
+        locked(() -> {
+            if (stopped.getCount() > 0) {
+                apply(state.options());
+            }
+        });
+    }
+
+    /** Files are read under the lock, too: a reload must not bring back what an earlier one has read. */
+    private void apply(BrokerOptions given) {
+        ServerConfiguration next = ConfigurationCheck.load(given, server.environment(), logins);
+        OptionsDifference difference = OptionsDifference.between(state.options(), next.options());
+        difference.requireReloadable();
+        services.reload(next);
+        difference.reloaded().forEach(change -> server.log().info("Reloaded: " + change));
+    }
+
+    /** Begins a graceful shutdown, unless one has begun. */
+    void enterLameDuckMode() {
+        locked(() -> {
+            if (state.isRunning() && !state.isLameDuck()) {
+                state.markLameDuck();
+                server.log().info("Entering lame duck mode, stop accepting new clients");
+                services.enterLameDuckMode();
+                new LameDuck(state, server.log(), this::stop).start();
+            }
+        });
+    }
+
+    /** Stops at once, unless the broker has stopped. */
+    void stop() {
+        locked(() -> {
+            if (stopped.getCount() > 0) {
+                state.markRunning(false);
+                server.log().info("Initiating Shutdown...");
+                release();
+                server.log().info("Server Exiting.."); // before the process may end
+                stopped.countDown();
+            }
+        });
+    }
+
+    /** Waits until the broker has stopped, without a limit for null; returns whether it has. */
     boolean awaitStopped(@Nullable Duration timeout) throws InterruptedException {
         if (timeout == null) {
             stopped.await();
@@ -353,137 +207,29 @@ final class BrokerRuntime implements BrokerView {
         return stopped.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    @Override
-    public String compatibleVersion() {
-        return BrokerVersion.COMPATIBLE;
+    private void release() {
+        services.stop();
+        auth.stopWorkers();
+        server.control().lane().close();
+        server.network().close();
     }
 
-    @Override
-    public String productVersion() {
-        return BrokerVersion.product();
-    }
-
-    @Override
-    public @Nullable String memoryTrouble() {
-        return memory.problem();
-    }
-
-    @Override
-    public String serverId() {
-        return serverId;
-    }
-
-    @Override
-    public String serverName() {
-        String name = options.identity().serverName();
-        return name == null ? serverId : name;
-    }
-
-    @Override
-    public BrokerOptions options() {
-        return options;
-    }
-
-    @Override
-    public Instant optionsLoadedAt() {
-        return optionsLoadedAt.dateAt(Moment.now(clock));
-    }
-
-    @Override
-    public Instant startedAt() {
-        return startedAt.dateAt(Moment.now(clock));
-    }
-
-    @Override
-    public Instant now() {
-        return clock.now();
-    }
-
-    @Override
-    public InetSocketAddress clientAddress() {
-        ClientListener bound = listener;
-        if (bound == null) {
-            throw new IllegalStateException("The broker does not listen yet");
+    private void locked(Runnable change) {
+        lifecycle.lock();
+        try {
+            change.run();
+        } finally {
+            lifecycle.unlock();
         }
-        return bound.address();
     }
 
-    @Override
-    public @Nullable InetSocketAddress webSocketAddress() {
-        return webSocket.address();
-    }
-
-    @Override
-    public @Nullable InetSocketAddress monitorAddress() {
-        MonitoringServer http = monitoring;
-        return http == null ? null : http.address();
-    }
-
-    @Nullable
-    MonitoringServer monitoring() {
-        return monitoring;
-    }
-
-    @Override
-    public Clients clients() {
-        return clients;
-    }
-
-    @Override
-    public Accounts accounts() {
-        return accountSetup.accounts();
-    }
-
-    @Override
-    public List<LoopContext> loops() {
-        return network.contexts();
-    }
-
-    @Override
-    public @Nullable JetStreamView jetStream() {
-        return jetStream;
-    }
-
-    @Override
-    public @Nullable ClusterService servers() {
-        return cluster;
-    }
-
-    @Override
-    public boolean isRunning() {
-        return running;
-    }
-
-    @Override
-    public boolean isLameDuck() {
-        return lameDuck;
-    }
-
-    /** Decides who may connect now. */
-    ConnectionAdmission admission() {
-        return inForce.admission();
-    }
-
-    @Nullable
-    AccountResolver accountFinder() {
-        return logins.finder();
+    private Topology topology() {
+        ClusterService others = cluster;
+        return others == null ? ClusterService.topologyOf(state.options()) : others.topology();
     }
 
     private @Nullable String clusterName() {
         ClusterService others = cluster;
         return others == null ? null : others.clusterName();
-    }
-
-    /** The network transport that runs, for the log. */
-    String transport() {
-        return network.transport();
-    }
-
-    Machine machine() {
-        return machine;
-    }
-
-    BrokerClock clock() {
-        return clock;
     }
 }

@@ -30,7 +30,8 @@ final class ClientAddresses {
         return address.lastIndexOf(':') > address.lastIndexOf(']');
     }
 
-    private static String withPort(String host, int port) {
+    /** {@code host:port}, with an IPv6 address in brackets. */
+    static String withPort(String host, int port) {
         return (host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
     }
 

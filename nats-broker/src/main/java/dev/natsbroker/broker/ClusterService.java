@@ -1,5 +1,6 @@
 package dev.natsbroker.broker;
 
+import dev.natsbroker.broker.auth.ConnectionAdmission;
 import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerHost;
 import dev.natsbroker.broker.cluster.PeerStatistics;
@@ -12,6 +13,7 @@ import dev.natsbroker.broker.cluster.leaf.JetStreamExtension;
 import dev.natsbroker.broker.cluster.leaf.JetStreamExtension.Standing;
 import dev.natsbroker.broker.cluster.leaf.LeafFigures;
 import dev.natsbroker.broker.cluster.leaf.LeafService;
+import dev.natsbroker.broker.cluster.leaf.LeafWatcher;
 import dev.natsbroker.broker.cluster.route.RouteEvents;
 import dev.natsbroker.broker.cluster.route.RouteFigures;
 import dev.natsbroker.broker.cluster.route.RouteService;
@@ -20,30 +22,33 @@ import dev.natsbroker.broker.config.ClusterOptions;
 import dev.natsbroker.broker.config.GatewayOptions;
 import dev.natsbroker.broker.config.LeafNodeOptions;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
+import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.JetStreamView;
-import dev.natsbroker.broker.monitoring.ReportedCluster;
 import dev.natsbroker.broker.monitoring.ServersView;
-import dev.natsbroker.broker.protocol.ServerInfo;
 import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.transport.Network;
+import dev.natsbroker.broker.websocket.WebSocketListener;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.random.RandomGenerator;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The other servers within a broker: those of its cluster, and leaf nodes. Not made for a server that stands alone. */
-final class ClusterService implements RouteEvents, GatewayEvents, ServersView, AutoCloseable {
+final class ClusterService implements RouteEvents, GatewayEvents, ServersView, Service {
     /** In the INFO of routes: the name of a server that has joined the JetStream cluster of its hub, or is about to. */
     private static final String EXTENDS_FIELD = "jvm_extends";
 
-    private final BrokerRuntime broker;
+    private final BrokerView broker;
+    private final ClientService clients;
     private final PeerHost host;
     private final JetStreamExtension extension;
     private final @Nullable RouteService routes;
@@ -54,96 +59,82 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
 
     private volatile List<String> othersGatewayUrls = List.of();
 
-    private volatile Addresses own = Addresses.NONE;
-    private volatile Addresses others = Addresses.NONE;
-    private volatile boolean hasNamedOthers;
-
-    /** Where clients may connect to, and where WebSocket clients may. */
-    private record Addresses(List<String> clients, List<String> webSocket) {
-        static final Addresses NONE = new Addresses(List.of(), List.of());
-
-        List<String> of(boolean isWebSocket) {
-            return isWebSocket ? webSocket : clients;
-        }
-    }
-
-    private ClusterService(BrokerRuntime broker, Network network, PeerHost host) {
-        this.broker = broker;
-        this.host = host;
-        BrokerOptions options = broker.options();
-        this.extension = new JetStreamExtension(broker::options, this::standing, host.log());
-        this.routes = options.cluster().enabled() ? openRoutes(network) : null;
-        this.leafNodes = options.leafNodes().enabled() ? openLeafNodes(network) : null;
-        this.gateways = options.gateway().enabled() ? openGateways(network) : null;
+    /**
+     * Opens the ports that the options ask for.
+     *
+     * @param admission the rules that authenticate leaf nodes
+     * @param slowLogins runs slow checks of passwords
+     * @param clients learn the addresses of the other servers
+     */
+    ClusterService(
+            ServerContext server, Supplier<ConnectionAdmission> admission, Executor slowLogins, ClientService clients) {
+        Environment environment = server.environment();
+        BrokerOptions options = server.options();
+        this.broker = server.view();
+        this.clients = clients;
+        this.host = new PeerHost(
+                environment.clock(), server.log(), environment.random(), broker.clients()::nextId, slowLogins);
+        this.extension = new JetStreamExtension(broker::options, this::standing, server.log());
+        this.routes = options.cluster().enabled() ? openRoutes(server.network()) : null;
+        this.leafNodes = options.leafNodes().enabled() ? openLeafNodes(server.network(), admission) : null;
+        this.gateways = options.gateway().enabled() ? openGateways(server.network()) : null;
         if (gateways != null && routes != null) {
             routes.routes().gatewayReplies(gateways.gateways().replies());
         }
     }
 
-    /** Opens the ports that the configuration asks for. */
-    static ClusterService open(
-            BrokerRuntime broker,
-            Network network,
-            WebSocketPort webSocket,
-            RandomGenerator random,
-            ServerLog log,
-            Executor slowLogins,
-            SystemService system) {
-        PeerHost host = new PeerHost(broker.clock(), log, random, broker.clients()::nextId, slowLogins);
-        ClusterService opened = new ClusterService(broker, network, host);
-        LeafService leafNodes = opened.leafNodes;
+    /** Reports the leaf nodes that connect and disconnect. */
+    void watchLeafNodes(LeafWatcher watcher) {
         if (leafNodes != null) {
-            leafNodes.nodes().watch(system.services().leafWatcher());
+            leafNodes.nodes().watch(watcher);
         }
+    }
+
+    /** Accepts leaf nodes at the WebSocket port, too, if this server accepts any. */
+    void acceptLeafNodesAt(WebSocketListener webSocket) {
         if (leafNodes != null && leafNodes.address() != null) {
             webSocket.acceptLeafNodes(leafNodes.nodes()::accept);
         }
-        return opened;
     }
 
     private RouteService openRoutes(Network network) {
         ClusterOptions cluster = broker.options().cluster();
-        RouteService opened = RouteService.open(broker.options(), self(broker), broker.accounts(), network, host, this);
+        RouteService opened = RouteService.open(broker.options(), self(), broker.accounts(), network, host, this);
         broker.accounts().watch(opened.routes()::accountAdded);
         ServerLog log = host.log();
-        log.info("Listening for route connections on " + StartBanner.hostAndPort(cluster.host(), opened.address()));
+        log.info("Listening for route connections on "
+                + ClientAddresses.withPort(cluster.host(), opened.address().getPort()));
         log.info("Cluster name is " + opened.routes().clusterName());
         return opened;
     }
 
-    private LeafService openLeafNodes(Network network) {
+    private LeafService openLeafNodes(Network network, Supplier<ConnectionAdmission> admission) {
         LeafNodeOptions options = broker.options().leafNodes();
         LeafService opened = LeafService.open(
-                broker.options(),
-                self(broker),
-                broker.accounts(),
-                network,
-                host,
-                broker::admission,
-                this::clusterName,
-                extension);
+                broker.options(), self(), broker.accounts(), network, host, admission, this::clusterName, extension);
         InetSocketAddress address = opened.address();
         if (address != null) {
             host.log()
-                    .info("Listening for leafnode connections on " + StartBanner.hostAndPort(options.host(), address));
+                    .info("Listening for leafnode connections on "
+                            + ClientAddresses.withPort(options.host(), address.getPort()));
         }
         return opened;
     }
 
     private GatewayService openGateways(Network network) {
         GatewayOptions options = broker.options().gateway();
-        GatewayService opened =
-                GatewayService.open(broker.options(), self(broker), broker.accounts(), network, host, this);
+        GatewayService opened = GatewayService.open(broker.options(), self(), broker.accounts(), network, host, this);
         broker.accounts().watch(opened.gateways()::accountAdded);
         host.log().info("Gateway name is " + options.name());
         host.log()
                 .info("Listening for gateways connections on "
-                        + StartBanner.hostAndPort(options.host(), opened.address()));
+                        + ClientAddresses.withPort(
+                                options.host(), opened.address().getPort()));
         return opened;
     }
 
     /** What the server says of itself to all other servers. */
-    private static PeerHandshake self(BrokerRuntime broker) {
+    private PeerHandshake self() {
         BrokerOptions options = broker.options();
         return PeerHandshake.empty()
                 .with("server_id", broker.serverId())
@@ -155,15 +146,15 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
                 .with("max_payload", options.limits().maxPayloadBytes());
     }
 
-    /** Joins the others; clients can connect now. */
-    void start() {
+    @Override
+    public void start() {
         BrokerOptions options = broker.options();
         if (routes != null) {
             if (!options.cluster().noAdvertise()) {
-                own = ownAddresses(options);
+                ConnectUrls.Addresses own = clients.urls().advertiseOwn(broker);
                 routes.routes()
                         .inform(info ->
-                                info.with("connect_urls", own.clients()).with("ws_connect_urls", own.webSocket()));
+                                info.with("connect_urls", own.standard()).with("ws_connect_urls", own.webSocket()));
             }
             if (!options.leafNodes().noAdvertise()) { // a nats-server takes exactly one
                 routes.routes()
@@ -197,27 +188,9 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
         return address == null ? List.of() : ClientAddresses.of(options.advertise(), options.host(), address.getPort());
     }
 
-    private Addresses ownAddresses(BrokerOptions options) {
-        InetSocketAddress webSocket = broker.webSocketAddress();
-        return new Addresses(
-                ClientAddresses.of(
-                        options.identity().clientAdvertise(),
-                        options.listen().host(),
-                        broker.clientAddress().getPort()),
-                webSocket == null
-                        ? List.of()
-                        : ClientAddresses.of(
-                                options.webSocket().advertise(),
-                                options.webSocket().host(),
-                                webSocket.getPort()));
-    }
-
-    /**
-     * Loads what a reload may change.
-     *
-     * @return takes it over
-     */
-    Runnable prepare(BrokerOptions options) {
+    @Override
+    public Runnable prepareReload(ServerConfiguration next) {
+        BrokerOptions options = next.options();
         List<Runnable> changes = new ArrayList<>();
         if (routes != null) {
             changes.add(routes.prepare(options));
@@ -251,55 +224,64 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
         return jetStream == null ? null : jetStream.cluster();
     }
 
-    /** See {@link JetStreamExtension#awaitsHub}. */
-    boolean awaitsHub() {
-        return extension.awaitsHub();
+    /** What a JetStream cluster has to know of the other servers in order to bootstrap. */
+    Topology topology() {
+        BrokerOptions options = broker.options();
+        boolean hasGateways = options.gateway().enabled();
+        // A leaf node that stands alone is known by its own name, as on its connection to the hub.
+        String name =
+                Objects.requireNonNullElse(hasGateways ? options.gateway().name() : clusterName(), broker.serverName());
+        return new Topology(
+                name,
+                Math.max(serversMin(options), configuredServers()),
+                1 + routedServers(false).size(),
+                routedServers(true),
+                hasGateways ? gatewayState(name) : Topology.Gateways.NONE,
+                extension.awaitsHub());
+    }
+
+    /** The same before the ports for other servers are open. */
+    static Topology topologyOf(BrokerOptions options) {
+        return new Topology("", serversMin(options), 0, Set.of(), Topology.Gateways.NONE, options.extendsJetStream());
+    }
+
+    /** A seed without routes of its own waits for another server: it may have lost its disk, and must not bootstrap a second cluster. */
+    private static int serversMin(BrokerOptions options) {
+        return options.gateway().enabled() ? 1 : 2;
+    }
+
+    private Topology.Gateways gatewayState(String own) {
+        Set<String> connected = gateways(false).outbound().keySet();
+        boolean areAll = broker.options().gateway().remotes().stream()
+                .allMatch(remote -> remote.name().equals(own) || connected.contains(remote.name()));
+        boolean isAlone = connected.isEmpty() && routedServers(false).isEmpty();
+        return areAll && !isAlone ? Topology.Gateways.ALL_CONNECTED : Topology.Gateways.SOME_MISSING;
     }
 
     /** How many servers the configured routes lead to, as far as that is known. */
-    int configuredServers() {
+    private int configuredServers() {
         return routes == null ? 0 : routes.routes().configuredServers();
     }
 
     /** See {@link RouteService#servers}. */
-    Set<String> routedServers(boolean withReplicas) {
+    private Set<String> routedServers(boolean withReplicas) {
         return routes == null ? Set.of() : routes.servers(withReplicas);
     }
 
     /** Tells the others that this server will end, so that they send no clients here. */
-    void leave() {
-        own = Addresses.NONE;
+    @Override
+    public void enterLameDuckMode() {
+        clients.urls().withdrawOwn();
         if (routes != null) {
             routes.routes().inform(info -> info.with("ldm", true));
         }
     }
 
-    /**
-     * Adds to the INFO of clients what they have to know of the cluster. Addresses are named from the first other server on, also when the last
-     * one has left: clients keep the list that they have if INFO has none.
-     */
-    ServerInfo addTo(ServerInfo info, boolean isWebSocket) {
-        String cluster = ReportedCluster.of(broker);
-        if (cluster == null) {
-            return info;
-        }
-        List<String> ofOthers = others.of(isWebSocket);
-        return info.inCluster(
-                cluster,
-                ofOthers.isEmpty() && !hasNamedOthers
-                        ? List.of()
-                        : Stream.concat(own.of(isWebSocket).stream(), ofOthers.stream())
-                                .distinct()
-                                .toList());
-    }
-
     @Override
     public void clientUrlsChanged(List<String> urls, List<String> webSocketUrls) {
-        Addresses changed = new Addresses(urls, webSocketUrls);
-        if (!changed.equals(others) && !broker.options().cluster().noAdvertise()) {
-            others = changed;
-            hasNamedOthers = true;
-            broker.clusterChanged();
+        if (!broker.options().cluster().noAdvertise()
+                && clients.urls().advertiseOthers(new ConnectUrls.Addresses(urls, webSocketUrls))) {
+            clients.announce();
         }
         if (leafNodes != null && !broker.options().leafNodes().noAdvertise()) {
             leafNodes.nodes().advertiseWebSockets(webSocketUrls);
@@ -367,7 +349,7 @@ final class ClusterService implements RouteEvents, GatewayEvents, ServersView, A
 
     @Override
     public void clusterNamed(String name) {
-        broker.clusterChanged();
+        clients.announce();
     }
 
     @Override

@@ -6,7 +6,6 @@ import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
-import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jetstream.api.ApiContext;
 import dev.natsbroker.broker.jetstream.api.JetStreamApi;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
@@ -19,27 +18,29 @@ import dev.natsbroker.broker.jetstream.engine.StorageParts;
 import dev.natsbroker.broker.jetstream.info.ApiBacklog;
 import dev.natsbroker.broker.jetstream.info.ApiStats;
 import dev.natsbroker.broker.jetstream.model.Nuid;
+import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.lane.Lane;
-import dev.natsbroker.broker.lane.LaneIntake;
 import dev.natsbroker.broker.link.LanePublisher;
-import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.PublishingThreads;
+import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.JetStreamView;
-import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.CompatibleVersion;
 import dev.natsbroker.broker.runtime.Durations;
-import dev.natsbroker.broker.runtime.MemoryWatch;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** JetStream within a broker: the engine, the API, and the accounts that are served. */
-final class JetStreamService implements JetStreamView {
+final class JetStreamService implements JetStreamView, Service {
     private final Lane control;
     private final ExecutorService writer;
     private final JetStream engine;
@@ -49,135 +50,145 @@ final class JetStreamService implements JetStreamView {
     private final @Nullable Replication replication;
     private final @Nullable ClusterNode node;
 
-    private JetStreamService(
-            Lane control,
-            ExecutorService writer,
-            JetStream engine,
-            JetStreamApi api,
-            Accounts accounts,
-            DefaultStore defaultStore,
-            @Nullable Replication replication,
-            @Nullable ClusterNode node) {
-        this.replication = replication;
-        this.node = node;
-        this.control = control;
-        this.writer = writer;
-        this.engine = engine;
-        this.api = api;
-        this.accounts = accounts;
-        this.defaultStore = defaultStore;
+    private JetStreamService(ServerContext server, Supplier<Topology> topology, Consumer<String> accountLookup)
+            throws IOException {
+        Environment environment = server.environment();
+        BrokerOptions options = server.options();
+        this.control = server.control().lane();
+        this.accounts = server.view().accounts();
+        this.defaultStore = DefaultStore.of(options, environment.disk());
+        JetStream.Setup setup;
+        try {
+            setup = setupOf(server, defaultStore);
+            this.engine = JetStream.start(setup);
+        } catch (IOException | RuntimeException e) {
+            defaultStore.close();
+            throw e;
+        }
+        this.replication = options.hasJetStreamCluster() ? new Replication(server) : null;
+        try {
+            this.node =
+                    replication == null ? null : new ClusterNode(engine, replication.parts(topology, accountLookup));
+        } catch (IOException | RuntimeException e) {
+            Objects.requireNonNull(replication).close();
+            engine.stop();
+            defaultStore.close();
+            throw e;
+        }
+        this.writer = environment.machine().occasionalThread("nats-js-answers");
+        this.api = startApi(server, setup, writer, node);
     }
 
     /**
      * Recovers what is stored and serves the accounts.
      *
+     * @param topology what is known of the other servers
+     * @param accountLookup fetches an account that has streams but is not known here
      * @throws IOException if the store cannot be used
      */
-    static JetStreamService start(
-            BrokerRuntime broker,
-            ControlLane controlLane,
-            RandomGenerator random,
-            ServerLog log,
-            Disk disk,
-            JetStreamInterceptor interceptor,
-            MemoryWatch memory)
+    static JetStreamService open(ServerContext server, Supplier<Topology> topology, Consumer<String> accountLookup)
             throws IOException {
+        ServerLog log = server.log();
         log.info("Starting JetStream");
-        BrokerOptions options = broker.options();
-        if (options.hasJetStreamCluster()) {
+        if (server.options().hasJetStreamCluster()) {
             Replication.requireRaftModule();
         }
-        BrokerClock clock = broker.clock();
-        List<LoopContext> loops = broker.loops();
-        ServerNames names = new ServerNames(
-                broker.serverName(), broker.serverId(), options.jetStream().domain());
         long begin = System.nanoTime();
-        DefaultStore defaultStore = DefaultStore.of(options, disk);
-        int lanes = LaneFactory.laneCount(options.jetStream(), loops.size());
+        JetStreamService service = new JetStreamService(server, topology, accountLookup);
+        service.apply(server.options());
+        Path store = service.engine.options().dataDirectory();
+        if (service.node == null && service.engine.hasClusterData()) {
+            log.warn("JetStream: the store in " + store
+                    + " has belonged to a cluster. Its replicated streams are not served without"
+                    + " cluster, server_name and a system account in the configuration");
+        }
+        NatsServerStore.warnIfPresent(store, server.environment().disk(), log);
+        log.info("Took " + Durations.text(System.nanoTime() - begin) + " to start JetStream");
+        return service;
+    }
+
+    private static JetStream.Setup setupOf(ServerContext server, DefaultStore defaultStore) {
+        Environment environment = server.environment();
+        BrokerOptions options = server.options();
+        BrokerView broker = server.view();
+        int lanes = LaneFactory.laneCount(options.jetStream(), broker.loops().size());
         // In a cluster the event loops carry the heartbeats: thousands of streams that start, or a slow disk, must not
         // look like a dead server.
         JetStreamOptions own = defaultStore.in(
                 options.hasJetStreamCluster()
                         ? options.jetStream().toBuilder().lanes(lanes).build()
                         : options.jetStream());
-        PublishingThreads threads = loops.get(0).publishingThreads();
+        JetStreamInterceptor interceptor = environment.interceptors().jetStream();
+        PublishingThreads threads = broker.loops().get(0).publishingThreads();
         List<AccountPublishers> publishers = new ArrayList<>();
         for (int i = 0; i < lanes; i++) {
-            publishers.add(interceptor.publishers(new LanePublisher(threads, random)));
+            publishers.add(interceptor.publishers(new LanePublisher(threads, environment.random())));
         }
-        AccountPublishers ofControl = interceptor.publishers(controlLane.publishers());
-        LaneFactory factory = new LaneFactory(own, loops, publishers, clock, random, log, interceptor, memory);
-        Lane control = controlLane.lane();
-        LaneIntake intake = factory.intake(control);
-        JetStream engine;
-        try {
-            engine = JetStream.start(new JetStream.Setup(
-                    own,
-                    names,
-                    options.limits(),
-                    control,
-                    intake,
-                    factory,
-                    options.identity().jetStreamAckV2(),
-                    clock,
-                    random,
-                    log,
-                    disk,
-                    StorageParts.standard(),
-                    broker.accounts()::systemAccount));
-        } catch (IOException | RuntimeException e) {
-            defaultStore.close();
-            throw e;
-        }
-        Replication replication =
-                options.hasJetStreamCluster() ? new Replication(broker, controlLane, random, log, disk) : null;
-        ClusterNode node = replication == null ? null : nodeOf(engine, replication, defaultStore);
-        ExecutorService writer = broker.machine().occasionalThread("nats-js-answers");
-        JetStreamApi api = control.ask(() -> {
-                    Nuid ids = new Nuid(random);
-                    JetStreamApi made = new JetStreamApi(
-                            new ApiContext(
-                                    control,
-                                    intake,
-                                    writer,
-                                    clock,
-                                    ids::next,
-                                    log,
-                                    own,
-                                    names.name(),
-                                    BrokerVersion.COMPATIBLE),
-                            ofControl::of,
-                            node);
-                    control.atBatchEnd(ofControl::flush);
-                    return made;
+        LaneFactory factory = new LaneFactory(
+                own,
+                broker.loops(),
+                publishers,
+                environment.clock(),
+                environment.random(),
+                server.log(),
+                interceptor,
+                server.memory());
+        return new JetStream.Setup(
+                own,
+                new ServerNames(broker.serverName(), broker.serverId(), own.domain()),
+                options.limits(),
+                server.control().lane(),
+                factory.intake(server.control().lane()),
+                factory,
+                options.identity().jetStreamAckV2(),
+                environment.clock(),
+                environment.random(),
+                server.log(),
+                environment.disk(),
+                StorageParts.standard(),
+                broker.accounts()::systemAccount);
+    }
+
+    private static JetStreamApi startApi(
+            ServerContext server, JetStream.Setup setup, Executor writer, @Nullable ClusterNode node) {
+        Lane control = setup.control();
+        AccountPublishers publishers = server.environment()
+                .interceptors()
+                .jetStream()
+                .publishers(server.control().publishers());
+        ApiContext context = new ApiContext(
+                control,
+                setup.controlIntake(),
+                writer,
+                setup.clock(),
+                new Nuid(setup.random())::next,
+                setup.log(),
+                setup.options(),
+                setup.server().name(),
+                CompatibleVersion.TEXT);
+        return control.ask(() -> {
+                    JetStreamApi api = new JetStreamApi(context, publishers::of, node);
+                    control.atBatchEnd(publishers::flush);
+                    return api;
                 })
                 .join();
-        JetStreamService service =
-                new JetStreamService(control, writer, engine, api, broker.accounts(), defaultStore, replication, node);
-        service.apply(options);
-        if (node == null && engine.hasClusterData()) {
-            log.warn("JetStream: the store in " + own.dataDirectory()
-                    + " has belonged to a cluster. Its replicated streams are not served without"
-                    + " cluster, server_name and a system account in the configuration");
-        }
-        NatsServerStore.warnIfPresent(own.dataDirectory(), disk, log);
-        log.info("Took " + Durations.text(System.nanoTime() - begin) + " to start JetStream");
-        return service;
     }
 
-    private static ClusterNode nodeOf(JetStream engine, Replication replication, DefaultStore defaultStore)
-            throws IOException {
-        try {
-            return new ClusterNode(engine, replication.parts());
-        } catch (IOException | RuntimeException e) {
-            replication.close();
-            engine.stop();
-            defaultStore.close();
-            throw e;
-        }
+    /** The server's part in its JetStream cluster: a service of its own, because it starts after the connections to the other servers. */
+    Service membership() {
+        return new Service() {
+            @Override
+            public void start() {
+                inCluster(ClusterNode::start);
+            }
+
+            @Override
+            public void enterLameDuckMode() {
+                inCluster(ClusterNode::leave);
+            }
+        };
     }
 
-    /** Runs {@code task} on the control lane if the server belongs to a JetStream cluster. */
     private void inCluster(Consumer<ClusterNode> task) {
         ClusterNode present = node;
         if (present != null) {
@@ -185,18 +196,13 @@ final class JetStreamService implements JetStreamView {
         }
     }
 
-    /** The ports for other servers are open. */
-    void joinOthers() {
-        inCluster(ClusterNode::start);
-    }
-
-    /** Hands the streams that this server leads to others. */
-    void leaveOthers() {
-        inCluster(ClusterNode::leave);
+    @Override
+    public Runnable prepareReload(ServerConfiguration next) {
+        return () -> apply(next.options());
     }
 
     /** Serves the accounts as the options say; waits until their stored streams take messages, or have stopped. */
-    void apply(BrokerOptions options) {
+    private void apply(BrokerOptions options) {
         engine.reconfigure(defaultStore.in(options.jetStream()));
         disableAccountsWithoutJetStream(options);
         List<CompletableFuture<?>> serving = new ArrayList<>();
@@ -278,8 +284,9 @@ final class JetStreamService implements JetStreamView {
         return node;
     }
 
-    /** Tells those who wait, and writes everything. */
-    void stop() {
+    /** Notifies the clients that wait for messages, and syncs the stores. */
+    @Override
+    public void stop() {
         if (node != null && replication != null) {
             control.ask(node::stop)
                     .thenCompose(stopping -> stopping)

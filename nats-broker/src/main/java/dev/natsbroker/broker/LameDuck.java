@@ -3,6 +3,7 @@ package dev.natsbroker.broker;
 import dev.natsbroker.broker.config.TimingOptions;
 import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.ArrayDeque;
@@ -19,12 +20,15 @@ import java.util.concurrent.TimeUnit;
 final class LameDuck {
     private static final long STEP_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-    private final BrokerRuntime broker;
+    private final BrokerView broker;
+    private final Runnable stop;
     private final ServerLog log;
     private final Queue<ClientConnection> remaining = new ArrayDeque<>();
     private long stepNanos;
 
-    LameDuck(BrokerRuntime broker, ServerLog log) {
+    /** @param stop stops the broker */
+    LameDuck(BrokerView broker, ServerLog log, Runnable stop) {
+        this.stop = stop;
         this.broker = broker;
         this.log = log;
     }
@@ -66,7 +70,7 @@ final class LameDuck {
 
     /** A loop cannot wait for its own end, so another thread stops the broker. */
     private void stopBroker() {
-        Thread thread = new Thread(broker::stop, "nats-lame-duck");
+        Thread thread = new Thread(stop, "nats-lame-duck");
         thread.setDaemon(true);
         thread.start();
     }

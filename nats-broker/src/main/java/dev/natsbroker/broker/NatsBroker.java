@@ -24,9 +24,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NatsBroker implements AutoCloseable {
     private final BrokerRuntime runtime;
+    private final BrokerView view;
 
     NatsBroker(BrokerRuntime runtime) {
         this.runtime = runtime;
+        this.view = runtime.view();
     }
 
     /**
@@ -55,7 +57,7 @@ public final class NatsBroker implements AutoCloseable {
 
     /** The URL that WebSocket clients of this machine connect to, e.g. {@code ws://127.0.0.1:8080}; null without a port for them. */
     public @Nullable URI webSocketUri() {
-        InetSocketAddress address = runtime.webSocketAddress();
+        InetSocketAddress address = view.webSocketAddress();
         if (address == null) {
             return null;
         }
@@ -79,13 +81,13 @@ public final class NatsBroker implements AutoCloseable {
     }
 
     private @Nullable URI uriOf(Function<ServersView, @Nullable InetSocketAddress> port) {
-        ServersView servers = runtime.servers();
+        ServersView servers = view.servers();
         InetSocketAddress address = servers == null ? null : port.apply(servers);
         return address == null ? null : URI.create("nats://" + reachableHost(address) + ":" + address.getPort());
     }
 
     private InetSocketAddress address() {
-        return runtime.clientAddress();
+        return view.clientAddress();
     }
 
     /** The URL that clients of this machine connect to, e.g. {@code nats://127.0.0.1:4222}. */
@@ -104,12 +106,12 @@ public final class NatsBroker implements AutoCloseable {
 
     /** The server's id as clients see it in INFO: a public key, new for every start. */
     public String serverId() {
-        return runtime.serverId();
+        return view.serverId();
     }
 
     /** The options in force. */
     public BrokerOptions options() {
-        return runtime.options();
+        return view.options();
     }
 
     /** The server of the monitoring pages, or null if there is none. */
@@ -119,7 +121,7 @@ public final class NatsBroker implements AutoCloseable {
 
     /** What monitoring shows of this broker. */
     public BrokerView view() {
-        return runtime;
+        return view;
     }
 
     /**
@@ -141,7 +143,7 @@ public final class NatsBroker implements AutoCloseable {
 
     /** Whether clients are accepted. */
     public boolean isRunning() {
-        return runtime.isRunning();
+        return view.isRunning();
     }
 
     /** Stops at once: clients see the end of their connection. Calling it twice is fine. */

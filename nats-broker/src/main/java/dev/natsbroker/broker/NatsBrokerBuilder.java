@@ -6,7 +6,9 @@ import dev.natsbroker.broker.jetstream.engine.JetStreamInterceptor;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.Slf4jLog;
+import dev.natsbroker.broker.transport.BindFailedException;
 import dev.natsbroker.broker.transport.ChannelInterceptor;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
@@ -124,7 +126,7 @@ public final class NatsBrokerBuilder {
      */
     public void check() {
         try {
-            Preparation.of(options, clock, randomOrDefault(), logOrDefault(), Runnable::run, disk, null);
+            BrokerRuntime.check(options, environment());
         } catch (IllegalArgumentException e) {
             throw new BrokerStartException(String.valueOf(e.getMessage()), e);
         }
@@ -137,27 +139,21 @@ public final class NatsBrokerBuilder {
      */
     public NatsBroker start() {
         try {
-            BrokerRuntime runtime = new BrokerRuntime(
-                    options,
-                    clock,
-                    randomOrDefault(),
-                    logOrDefault(),
-                    disk,
-                    new Machine(electionTimeout),
-                    interceptors,
-                    reload);
-            runtime.start();
+            BrokerRuntime runtime = new BrokerRuntime(options, environment());
+            runtime.start(reload);
             return new NatsBroker(runtime);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | BindFailedException | IOException e) {
             throw new BrokerStartException(String.valueOf(e.getMessage()), e);
         }
     }
 
-    private RandomGenerator randomOrDefault() {
-        return random == null ? new SecureRandom() : random;
-    }
-
-    private ServerLog logOrDefault() {
-        return log == null ? new Slf4jLog() : log;
+    private Environment environment() {
+        return new Environment(
+                clock,
+                random == null ? new SecureRandom() : random,
+                log == null ? new Slf4jLog() : log,
+                disk,
+                new Machine(electionTimeout),
+                interceptors);
     }
 }

@@ -4,7 +4,6 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.jwt.ScatterGather;
 import dev.natsbroker.broker.jwt.ServiceRequests;
-import dev.natsbroker.broker.lane.LaneFailures;
 import dev.natsbroker.broker.lane.LaneIntake;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
@@ -32,11 +31,9 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
     private static final byte[] NO_ANSWER = {};
     private static final String INBOXES = "$SYS._INBOX.";
     private static final byte[] SID = {'l'};
-    private static final int WAITING_MAX = 10_000;
-    private static final long WAITING_BYTES_MAX = 16L << 20;
 
     private final RandomGenerator random;
-    private volatile @Nullable Desk desk;
+    private volatile @Nullable Requester requester;
 
     /** @param random makes inboxes that nobody can guess */
     ServerRequests(RandomGenerator random) {
@@ -44,13 +41,9 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
     }
 
     /** @param timeout how long a service may take */
-    void connect(Accounts accounts, ControlLane control, LaneFailures failures, Duration timeout) {
-        LaneIntake intake = new LaneIntake(
-                control.lane(),
-                WAITING_MAX,
-                WAITING_BYTES_MAX,
-                (receiver, failure) -> failures.report("The answer of a service", failure));
-        desk = new Desk(accounts, control, intake, random, timeout.toNanos());
+    void connect(Accounts accounts, ControlLane control, Duration timeout) {
+        LaneIntake intake = control.intake("The response of a service");
+        requester = new Requester(accounts, control, intake, random, timeout.toNanos());
     }
 
     @Override
@@ -66,7 +59,7 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
 
     private CompletionStage<byte[]> send(
             String account, String subject, byte[] headers, byte[] request, Question question) {
-        Desk open = desk;
+        Requester open = requester;
         if (open == null) {
             question.answer.complete(NO_ANSWER);
         } else {
@@ -83,7 +76,7 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
         Timers.@Nullable Timer timer;
         int answersToCome = Integer.MAX_VALUE;
 
-        /** @param timeout null for that of the desk */
+        /** @param timeout null for that of the requester */
         Question(@Nullable Duration timeout, Predicate<byte[]> isUseful) {
             this.timeout = timeout;
             this.isUseful = isUseful;
@@ -91,8 +84,8 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
     }
 
     /** What is asked and not answered yet. Owned by the control lane. */
-    private static final class Desk implements LaneReceiver {
-        /** An account in which something was asked, where the desk listens for answers. */
+    private static final class Requester implements LaneReceiver {
+        /** An account in which something was asked, where the requester listens for answers. */
         private record Branch(Publisher publisher, Subscription inboxes) {}
 
         private final Accounts accounts;
@@ -104,7 +97,8 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
         private final Map<Account, Branch> branches = new HashMap<>();
         private final Map<String, Question> open = new HashMap<>();
 
-        Desk(Accounts accounts, ControlLane control, LaneIntake intake, RandomGenerator random, long timeoutNanos) {
+        Requester(
+                Accounts accounts, ControlLane control, LaneIntake intake, RandomGenerator random, long timeoutNanos) {
             this.accounts = accounts;
             this.control = control;
             this.intake = intake;

@@ -2,7 +2,6 @@ package dev.natsbroker.broker;
 
 import dev.natsbroker.broker.auth.LoginRequirements;
 import dev.natsbroker.broker.config.BrokerOptions;
-import dev.natsbroker.broker.config.HandshakeFirst;
 import dev.natsbroker.broker.config.LimitOptions;
 import dev.natsbroker.broker.config.TimingOptions;
 import dev.natsbroker.broker.config.TlsOptions;
@@ -10,6 +9,7 @@ import dev.natsbroker.broker.config.WriteTimeoutPolicy;
 import dev.natsbroker.broker.connection.ClientSettings;
 import dev.natsbroker.broker.link.LinkLimits;
 import dev.natsbroker.broker.protocol.ServerInfo;
+import dev.natsbroker.broker.runtime.CompatibleVersion;
 import java.util.List;
 
 /** Turns options into what the client connections work with. */
@@ -48,7 +48,7 @@ final class Settings {
         return new ServerInfo(
                 serverId,
                 name == null ? serverId : name,
-                BrokerVersion.COMPATIBLE,
+                CompatibleVersion.TEXT,
                 "java" + Runtime.version().feature(),
                 host,
                 port,
@@ -64,11 +64,5 @@ final class Settings {
                 List.of(),
                 lameDuck,
                 login.xkey());
-    }
-
-    /** Whether INFO never comes before the handshake, so that no client can stay in plain text. */
-    static boolean isHandshakeAlwaysFirst(TlsOptions tls) {
-        HandshakeFirst first = tls.handshakeFirst();
-        return first.mode() != HandshakeFirst.Mode.OFF && first.fallback().isZero();
     }
 }

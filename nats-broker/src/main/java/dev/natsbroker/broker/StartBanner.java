@@ -1,29 +1,30 @@
 package dev.natsbroker.broker;
 
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.HandshakeFirst;
 import dev.natsbroker.broker.config.TlsOptions;
+import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.runtime.ServerLog;
-import java.net.InetSocketAddress;
 import java.util.List;
 
 /** The lines of a start that operators and test harnesses know. */
 final class StartBanner {
-    private final BrokerRuntime broker;
+    private final BrokerView broker;
     private final ServerLog log;
 
-    StartBanner(BrokerRuntime broker, ServerLog log) {
+    StartBanner(BrokerView broker, ServerLog log) {
         this.broker = broker;
         this.log = log;
     }
 
-    void printHead() {
+    void printHead(String transport) {
         BrokerOptions options = broker.options();
         log.info("Starting nats-server");
         log.info("  Version:  " + broker.compatibleVersion());
         log.info("  Product:  " + broker.productVersion());
         log.info("  Name:     " + broker.serverName());
         log.info("  ID:       " + broker.serverId());
-        log.info("  Network:  " + broker.transport());
+        log.info("  Network:  " + transport);
         List<String> unsupported = options.identity().unsupportedFeatureFlags();
         if (!unsupported.isEmpty()) {
             log.warn("Feature flags without effect: " + String.join(", ", unsupported));
@@ -38,13 +39,14 @@ final class StartBanner {
     void printReady() {
         BrokerOptions options = broker.options();
         log.info("Listening for client connections on "
-                + hostAndPort(options.listen().host(), broker.clientAddress()));
+                + ClientAddresses.withPort(
+                        options.listen().host(), broker.clientAddress().getPort()));
         if (options.listen().proxyProtocol()) {
             log.info("PROXY protocol enabled for client connections");
         }
         TlsOptions tls = options.tls();
         if (tls != null) {
-            boolean handshakeOnly = Settings.isHandshakeAlwaysFirst(tls);
+            boolean handshakeOnly = isHandshakeAlwaysFirst(tls);
             log.info(
                     options.allowNonTls() && !handshakeOnly
                             ? "TLS available for client connections"
@@ -56,8 +58,9 @@ final class StartBanner {
         log.info("Server is ready");
     }
 
-    static String hostAndPort(String host, InetSocketAddress address) {
-        String shown = host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host;
-        return shown + ":" + address.getPort();
+    /** Whether INFO never comes before the handshake, so that no client can stay in plain text. */
+    private static boolean isHandshakeAlwaysFirst(TlsOptions tls) {
+        HandshakeFirst first = tls.handshakeFirst();
+        return first.mode() != HandshakeFirst.Mode.OFF && first.fallback().isZero();
     }
 }

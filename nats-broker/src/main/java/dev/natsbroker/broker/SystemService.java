@@ -1,48 +1,53 @@
 package dev.natsbroker.broker;
 
+import dev.natsbroker.broker.cluster.leaf.LeafWatcher;
 import dev.natsbroker.broker.jetstream.model.Nuid;
-import dev.natsbroker.broker.lane.LaneFailures;
-import dev.natsbroker.broker.lane.LaneIntake;
-import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.SharedPages;
-import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.system.Administration;
 import dev.natsbroker.broker.system.SystemServices;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.random.RandomGenerator;
 
-/** The services and events of the system account within a broker, with the thread that works on them. */
-record SystemService(SystemServices services, ExecutorService worker) implements AutoCloseable {
-    private static final long WAITING_BYTES_MAX = 16L << 20;
-    private static final int WAITING_MESSAGES_MAX = 10_000;
+/** The services and events of the system account, with the thread that builds their large responses. */
+final class SystemService implements Service {
+    private final ExecutorService worker;
+    private final SystemServices services;
 
     /** @param administration what requests can change */
-    static SystemService start(
-            BrokerView view,
-            Machine machine,
-            ControlLane control,
-            SharedPages pages,
-            RandomGenerator random,
-            ServerLog log,
-            LaneFailures failures,
-            Administration administration) {
-        ExecutorService worker = machine.occasionalThread("nats-system");
-        LaneIntake intake = new LaneIntake(
-                control.lane(),
-                WAITING_MESSAGES_MAX,
-                WAITING_BYTES_MAX,
-                (receiver, failure) -> failures.report("A request to the server", failure));
-        SystemServices services = new SystemServices(
-                view,
-                new SystemServices.Ways(control.lane(), intake, control.publishers()::of, worker),
-                log,
-                () -> pages.pagesOf(view, log),
-                new Nuid(random)::next,
-                machine.process(),
+    SystemService(ServerContext server, SharedPages pages, Administration administration) {
+        Environment environment = server.environment();
+        ControlLane control = server.control();
+        this.worker = environment.machine().occasionalThread("nats-system");
+        this.services = new SystemServices(
+                server.view(),
+                new SystemServices.Ways(
+                        control.lane(), control.intake("A request to the server"), control.publishers()::of, worker),
+                server.log(),
+                () -> pages.pagesOf(server.view(), server.log()),
+                new Nuid(environment.random())::next,
+                environment.machine().process(),
                 administration);
         services.start();
-        return new SystemService(services, worker);
+    }
+
+    /** Publishes the events of leaf nodes that connect and disconnect. */
+    LeafWatcher leafWatcher() {
+        return services.leafWatcher();
+    }
+
+    @Override
+    public Runnable prepareReload(ServerConfiguration next) {
+        return services::serveAccounts;
+    }
+
+    @Override
+    public void enterLameDuckMode() {
+        services.leaving("LAMEDUCK");
+    }
+
+    @Override
+    public void stop() {
+        services.leaving("SHUTDOWN");
     }
 
     /** Before the control lane ends, which the worker may be waiting for. */

@@ -9,6 +9,8 @@ import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.transport.simulation.SimulatedHost;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
@@ -27,8 +29,12 @@ public final class SimulatedMachine extends Machine {
     /** Starts a broker; {@code options} must not ask for JetStream or monitoring, which have threads of their own. */
     public NatsBroker start(BrokerOptions options, BrokerClock clock, RandomGenerator random, ServerLog log) {
         BrokerRuntime runtime =
-                new BrokerRuntime(options, clock, random, log, Disk.system(), this, Interceptors.NONE, null);
-        runtime.start();
+                new BrokerRuntime(options, new Environment(clock, random, log, Disk.system(), this, Interceptors.NONE));
+        try {
+            runtime.start(null);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         return new NatsBroker(runtime);
     }
 

@@ -6,7 +6,6 @@ import dev.natsbroker.broker.auth.ConnectionAdmission;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.CalloutOptions;
 import dev.natsbroker.broker.config.TlsOptions;
-import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jwt.AccountResolver;
 import dev.natsbroker.broker.jwt.CalloutAuthenticator;
 import dev.natsbroker.broker.jwt.CalloutServer;
@@ -19,46 +18,28 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.transport.EventLoops;
 import dev.natsbroker.broker.transport.TlsSetup;
 import java.util.concurrent.Executor;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What options ask for, made and checked before anything is touched. A start, a reload and a mere test of the options all begin with
- * this, so that they refuse the same.
- *
- * @param options the options in force: with the accounts of operator mode, if that is on
- * @param admission decides who may connect, at every port
- * @param operator knows the accounts of operator mode; null outside of it
- * @param tls the TLS of the client port, with its files loaded; null for plain text
- * @param webSocketTls the same for the WebSocket port
- */
-record Preparation(
-        BrokerOptions options,
-        ConnectionAdmission admission,
-        @Nullable TokenAuthenticator operator,
-        @Nullable TlsSetup tls,
-        @Nullable TlsSetup webSocketTls) {
+/** Checks options and loads what they name, without changing anything. A start, a reload and a configuration test all reject the same. */
+final class ConfigurationCheck {
+
+    private ConfigurationCheck() {}
 
     /**
-     * Checks and makes the parts.
+     * The configuration that the options describe.
      *
-     * @param slowLogins runs checks of passwords that take long
-     * @param logins what logins need beside the options; null for a mere check
+     * @param logins the state that logins keep across reloads; null for a mere test
      * @throws IllegalArgumentException if the options contradict each other or name something that cannot be used
      */
-    static Preparation of(
-            BrokerOptions given,
-            BrokerClock clock,
-            RandomGenerator random,
-            ServerLog log,
-            Executor slowLogins,
-            Disk disk,
-            @Nullable LoginServices logins) {
+    static ServerConfiguration load(BrokerOptions given, Environment environment, @Nullable LoginServices logins) {
+        BrokerClock clock = environment.clock();
+        ServerLog log = environment.log();
+        Executor slowLogins = logins == null ? Runnable::run : logins.worker();
         CalloutServer callouts = logins == null ? null : logins.callouts();
-        AccountResolver finder = logins == null ? null : logins.finder();
+        AccountResolver resolver = logins == null ? null : logins.resolver();
         VerifiedTokens tokens = logins == null ? new VerifiedTokens() : logins.tokens();
         OperatorMode operator = given.authorization().operator().isEnabled()
-                ? OperatorMode.of(given, clock.now().getEpochSecond(), log, disk, tokens, finder)
+                ? OperatorMode.of(given, clock.now().getEpochSecond(), log, environment.disk(), tokens, resolver)
                 : null;
         BrokerOptions options = operator == null ? given : operator.options();
         options.validate();
@@ -66,13 +47,13 @@ record Preparation(
             LoginServices.resolverClient(options.authorization().operator(), clock);
         }
         EventLoops.requireAvailable(options.engine().transport());
-        AccountSetup.requireUsable(options, random);
+        AccountService.requireUsable(options, environment.random());
         TokenAuthenticator byJwt =
-                operator == null ? null : new TokenAuthenticator(operator, clock, callouts, finder, slowLogins);
+                operator == null ? null : new TokenAuthenticator(operator, clock, callouts, resolver, slowLogins);
         TlsOptions tls = options.tls();
         TlsOptions webSocketTls =
                 options.webSocket().enabled() ? options.webSocket().tls() : null;
-        return new Preparation(
+        return new ServerConfiguration(
                 options,
                 new ConnectionAdmission(
                         options,
