@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.config;
 
+import static dev.natsbroker.broker.config.value.ConfigScalars.emptyToNull;
+
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
 import dev.natsbroker.broker.config.value.ConfigScalars;
@@ -64,10 +66,6 @@ final class AuthorizationReader {
                             + " 60 seconds. possibly caused by unquoted duration; use '1m' instead of 1m, for example");
         }
         return timeout.isZero() ? null : timeout;
-    }
-
-    private static @Nullable String emptyToNull(String text) {
-        return text.isEmpty() ? null : text;
     }
 
     /** The block while it is read. */

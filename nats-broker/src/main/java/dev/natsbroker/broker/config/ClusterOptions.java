@@ -53,10 +53,7 @@ public record ClusterOptions(
 
     /** Checks the ranges and copies the collections. */
     public ClusterOptions {
-        if (port < -1 || port > 65_535) {
-            throw new IllegalArgumentException(
-                    "cluster port " + port + " is out of range: use 1 to 65535, 0 for off, or -1 for a free port");
-        }
+        ListenOptions.requireOptionalPort("cluster port", port);
         if (name != null && name.indexOf(' ') >= 0) {
             throw new IllegalArgumentException("cluster name cannot contain spaces");
         }

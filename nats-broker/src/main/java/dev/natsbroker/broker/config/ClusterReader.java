@@ -1,9 +1,10 @@
 package dev.natsbroker.broker.config;
 
+import static dev.natsbroker.broker.config.value.ConfigScalars.emptyToNull;
+
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
 import dev.natsbroker.broker.config.value.ConfigScalars;
-import dev.natsbroker.broker.config.value.ConfigScalars.HostPort;
 import dev.natsbroker.broker.config.value.Keys;
 import dev.natsbroker.broker.config.value.Problems;
 import dev.natsbroker.broker.config.value.SubjectSyntax;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the {@code cluster} block. */
 final class ClusterReader {
@@ -42,13 +42,13 @@ final class ClusterReader {
     }
 
     private void field(ClusterOptions.Builder options, String key, ConfigValue value) {
+        if (new ListenerKeys(options::host, options::port, options::advertise).read(key, value)) {
+            return;
+        }
         switch (key.toLowerCase(Locale.ROOT)) {
             case "name" -> options.name(name(value));
-            case "listen" -> listen(options, ConfigScalars.listen(value));
-            case "port" -> options.port(ConfigScalars.port(value, value.integer()));
-            case "host", "net" -> options.host(value.string());
             case "tls" -> options.tls(tls.readForServers(value));
-            case "cluster_advertise", "advertise" -> options.advertise(emptyToNull(value.string()));
+            case "cluster_advertise" -> options.advertise(emptyToNull(value.string()));
             case "no_advertise" -> options.noAdvertise(value.bool());
             case "routes" -> options.routes(urls("route", value, problems));
             case "connect_retries" -> options.connectRetries(Keys.toInt(value.integer()));
@@ -78,11 +78,6 @@ final class ClusterReader {
             throw value.error("cluster name cannot contain spaces");
         }
         return name;
-    }
-
-    private static void listen(ClusterOptions.Builder options, HostPort address) {
-        options.host(address.host().isEmpty() ? ListenOptions.DEFAULT_HOST : address.host())
-                .port(address.port());
     }
 
     private void authorization(ClusterOptions.Builder options, ConfigValue block) {
@@ -142,9 +137,5 @@ final class ClusterReader {
             throw value.error(
                     "error parsing " + kind + " url [" + GoFormat.quote(value.string()) + "]: it " + e.getMessage());
         }
-    }
-
-    private static @Nullable String emptyToNull(String text) {
-        return text.isEmpty() ? null : text;
     }
 }

@@ -31,6 +31,7 @@ import static dev.natsbroker.broker.config.flags.FlagDefinition.TOKEN;
 import static dev.natsbroker.broker.config.flags.FlagDefinition.TRACE;
 import static dev.natsbroker.broker.config.flags.FlagDefinition.USER;
 import static dev.natsbroker.broker.config.flags.FlagDefinition.VERBOSE_TRACE;
+import static dev.natsbroker.broker.config.value.ConfigScalars.emptyToNull;
 
 import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.conf.ConfigFiles;
@@ -203,9 +204,5 @@ final class FlagOverrides {
         } catch (InvalidPathException e) {
             throw new ConfigException("path '" + text + "' is invalid: " + e.getReason());
         }
-    }
-
-    private static @Nullable String emptyToNull(String text) {
-        return text.isEmpty() ? null : text;
     }
 }

@@ -47,10 +47,7 @@ public record GatewayOptions(
 
     /** Checks the ranges and copies the list. */
     public GatewayOptions {
-        if (port < -1 || port > 65_535) {
-            throw new IllegalArgumentException(
-                    "gateway port " + port + " is out of range: use 1 to 65535, 0 for off, or -1 for a free port");
-        }
+        ListenOptions.requireOptionalPort("gateway port", port);
         remotes = List.copyOf(remotes);
     }
 

@@ -3,14 +3,12 @@ package dev.natsbroker.broker.config;
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
 import dev.natsbroker.broker.config.value.ConfigScalars;
-import dev.natsbroker.broker.config.value.ConfigScalars.HostPort;
 import dev.natsbroker.broker.config.value.Problems;
 import dev.natsbroker.broker.config.value.UnsupportedParts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the {@code gateway} block. */
 final class GatewayReader {
@@ -38,14 +36,13 @@ final class GatewayReader {
     }
 
     private void field(GatewayOptions.Builder options, String key, ConfigValue value) {
+        if (new ListenerKeys(options::host, options::port, options::advertise).read(key, value)) {
+            return;
+        }
         switch (key.toLowerCase(Locale.ROOT)) {
             case "name" -> options.name(name(value));
-            case "listen" -> listen(options, ConfigScalars.listen(value));
-            case "port" -> options.port(ConfigScalars.port(value, value.integer()));
-            case "host", "net" -> options.host(value.string());
             case "authorization" -> authorization(options, value);
             case "tls" -> options.tls(tls.readForServers(value));
-            case "advertise" -> options.advertise(emptyToNull(value.string()));
             case "connect_retries" -> connectRetries(key, value);
             case "connect_backoff" -> options.connectBackoff(value.bool());
             case "reject_unknown_cluster", "reject_unknown" -> options.rejectsUnknown(value.bool());
@@ -67,11 +64,6 @@ final class GatewayReader {
             throw value.error("gateway name cannot contain spaces");
         }
         return name;
-    }
-
-    private static void listen(GatewayOptions.Builder options, HostPort address) {
-        options.host(address.host().isEmpty() ? ListenOptions.DEFAULT_HOST : address.host())
-                .port(address.port());
     }
 
     private void authorization(GatewayOptions.Builder options, ConfigValue block) {
@@ -119,9 +111,5 @@ final class GatewayReader {
             }
         }));
         return new GatewayOptions.Remote(name[0], urls);
-    }
-
-    private static @Nullable String emptyToNull(String text) {
-        return text.isEmpty() ? null : text;
     }
 }

@@ -47,10 +47,7 @@ public record LeafNodeOptions(
 
     /** Checks the ranges and copies the collections. */
     public LeafNodeOptions {
-        if (port < -1 || port > 65_535) {
-            throw new IllegalArgumentException(
-                    "leafnodes port " + port + " is out of range: use 1 to 65535, 0 for off, or -1 for a free port");
-        }
+        ListenOptions.requireOptionalPort("leafnodes port", port);
         if (reconnect.isNegative() || reconnect.isZero()) {
             throw new IllegalArgumentException("leafnodes reconnect of " + reconnect + " is no pause: use \"1s\"");
         }

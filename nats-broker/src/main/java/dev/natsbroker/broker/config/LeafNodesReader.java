@@ -1,9 +1,10 @@
 package dev.natsbroker.broker.config;
 
+import static dev.natsbroker.broker.config.value.ConfigScalars.emptyToNull;
+
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
 import dev.natsbroker.broker.config.value.ConfigScalars;
-import dev.natsbroker.broker.config.value.ConfigScalars.HostPort;
 import dev.natsbroker.broker.config.value.NkeyText;
 import dev.natsbroker.broker.config.value.Problems;
 import java.time.Duration;
@@ -65,16 +66,16 @@ final class LeafNodesReader {
     }
 
     private void field(LeafNodeOptions.Builder options, String key, ConfigValue value) {
+        if (new ListenerKeys(options::host, options::port, options::advertise).read(key, value)) {
+            return;
+        }
         switch (key.toLowerCase(Locale.ROOT)) {
-            case "listen" -> listen(options, ConfigScalars.listen(value));
-            case "port" -> options.port(ConfigScalars.port(value, value.integer()));
-            case "host", "net" -> options.host(value.string());
             case "authorization" -> authorization(options, value);
             case "remotes" -> options.remotes(remotes.readAll(value, dialTimeout));
             case "reconnect", "reconnect_delay", "reconnect_interval" ->
                 options.reconnect(ConfigScalars.duration("reconnect", value, problems));
             case "tls" -> options.tls(tls.read(value));
-            case "leafnode_advertise", "advertise" -> options.advertise(emptyToNull(value.string()));
+            case "leafnode_advertise" -> options.advertise(emptyToNull(value.string()));
             case "no_advertise" -> options.noAdvertise(value.bool());
             case "min_version", "minimum_version" -> options.minVersion(version(value));
             case "isolate_leafnode_interest", "isolate" -> options.isolates(value.bool());
@@ -84,11 +85,6 @@ final class LeafNodesReader {
             case "dial_timeout" -> {} // read before
             default -> problems.unknownField(key, value);
         }
-    }
-
-    private static void listen(LeafNodeOptions.Builder options, HostPort address) {
-        options.host(address.host().isEmpty() ? ListenOptions.DEFAULT_HOST : address.host())
-                .port(address.port());
     }
 
     private static String version(ConfigValue value) {
@@ -164,10 +160,6 @@ final class LeafNodesReader {
             case "proxy_required" -> draft.proxyRequired = value.bool();
             default -> problems.unknownField(key, value);
         }
-    }
-
-    private static @Nullable String emptyToNull(String text) {
-        return text.isEmpty() ? null : text;
     }
 
     /** A user while it is read. */

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.config;
 
+import static dev.natsbroker.broker.config.value.ConfigScalars.emptyToNull;
+
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
 import dev.natsbroker.broker.config.value.ConfigScalars;
@@ -131,10 +133,6 @@ final class LeafRemoteReader {
                     "Remote leafnode nkey is not a valid seed of a user: it begins with SU and has 58 characters");
         }
         return value.string();
-    }
-
-    private static @Nullable String emptyToNull(String text) {
-        return text.isEmpty() ? null : text;
     }
 
     /** A remote while it is read. */

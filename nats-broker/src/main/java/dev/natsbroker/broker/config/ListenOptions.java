@@ -38,6 +38,14 @@ public record ListenOptions(String host, int port, boolean proxyProtocol, List<S
         this(host, port, proxyProtocol, List.of());
     }
 
+    /** Checks the port of a listener that may be off. */
+    static void requireOptionalPort(String key, int port) {
+        if (port < -1 || port > 65_535) {
+            throw new IllegalArgumentException(
+                    key + " " + port + " is out of range: use 1 to 65535, 0 for off, or -1 for a free port");
+        }
+    }
+
     /** The values that hold when nothing is configured. */
     public static ListenOptions defaults() {
         return builder().build();

@@ -24,8 +24,8 @@ public record MonitorOptions(
 
     /** Checks the ranges and copies the collections. */
     public MonitorOptions {
-        requirePort("http_port", httpPort);
-        requirePort("https_port", httpsPort);
+        ListenOptions.requireOptionalPort("http_port", httpPort);
+        ListenOptions.requireOptionalPort("https_port", httpsPort);
     }
 
     /** Without the meters of prometheus-nats-exporter. */
@@ -75,13 +75,6 @@ public record MonitorOptions(
     /** Whether any endpoint is served. */
     public boolean enabled() {
         return httpPort != 0 || httpsPort != 0;
-    }
-
-    private static void requirePort(String key, int port) {
-        if (port < -1 || port > 65_535) {
-            throw new IllegalArgumentException(
-                    key + " " + port + " is out of range: use 1 to 65535, 0 for off, or -1 for a free port");
-        }
     }
 
     /** Builds {@link MonitorOptions}; each method sets the component of its name. Not thread-safe. */

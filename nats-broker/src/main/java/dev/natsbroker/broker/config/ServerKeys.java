@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import static dev.natsbroker.broker.config.value.ConfigScalars.emptyToNull;
 import static dev.natsbroker.broker.config.value.ConfigScalars.orDefault;
 
 import dev.natsbroker.broker.config.conf.ConfigValue;
@@ -13,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** The top-level keys for identity, listeners, monitoring and the files around the process. */
 final class ServerKeys {
@@ -155,9 +155,5 @@ final class ServerKeys {
                 .add(
                         (key, value) -> options.process(files -> files.portsFileDir(ConfigScalars.path(value))),
                         "ports_file_dir");
-    }
-
-    private static @Nullable String emptyToNull(String text) {
-        return text.isEmpty() ? null : text;
     }
 }

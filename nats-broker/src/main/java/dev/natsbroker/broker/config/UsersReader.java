@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.config;
 
+import static dev.natsbroker.broker.config.value.ConfigScalars.emptyToNull;
+
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
 import dev.natsbroker.broker.config.value.ConfigScalars;
@@ -92,10 +94,6 @@ final class UsersReader {
             problems.error(value, "invalid connection types [" + String.join(" ", unknown) + "]");
         }
         return types;
-    }
-
-    private static @Nullable String emptyToNull(String text) {
-        return text.isEmpty() ? null : text;
     }
 
     /** A user while it is read. */

@@ -46,10 +46,7 @@ public record WebSocketOptions(
 
     /** Checks the ranges and copies the collections. */
     public WebSocketOptions {
-        if (port < -1 || port > 65_535) {
-            throw new IllegalArgumentException(
-                    "websocket port " + port + " is out of range: use 1 to 65535, 0 for off, or -1 for a free port");
-        }
+        ListenOptions.requireOptionalPort("websocket port", port);
         if (handshakeTimeout.isNegative()) {
             throw new IllegalArgumentException("websocket handshake_timeout is negative: use a positive duration");
         }

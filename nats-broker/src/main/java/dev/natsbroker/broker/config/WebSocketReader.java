@@ -1,9 +1,10 @@
 package dev.natsbroker.broker.config;
 
+import static dev.natsbroker.broker.config.value.ConfigScalars.emptyToNull;
+
 import dev.natsbroker.broker.config.WebSocketOptions.LoginCookies;
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.value.ConfigScalars;
-import dev.natsbroker.broker.config.value.ConfigScalars.HostPort;
 import dev.natsbroker.broker.config.value.Problems;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -42,11 +43,11 @@ final class WebSocketReader {
 
     private void field(Draft draft, String key, ConfigValue value) {
         WebSocketOptions.Builder options = draft.options;
+        if (new ListenerKeys(host -> options.host(ListenerKeys.hostOrDefault(host)), options::port, options::advertise)
+                .read(key, value)) {
+            return;
+        }
         switch (key.toLowerCase(Locale.ROOT)) {
-            case "listen" -> listen(options, ConfigScalars.listen(value));
-            case "port" -> options.port(ConfigScalars.port(value, value.integer()));
-            case "host", "net" -> options.host(hostOrDefault(value.string()));
-            case "advertise" -> options.advertise(emptyToNull(value.string()));
             case "no_tls" -> options.noTls(value.bool());
             case "tls" -> options.tls(tls.read(value));
             case "same_origin" -> options.sameOrigin(value.bool());
@@ -86,14 +87,6 @@ final class WebSocketReader {
         }
     }
 
-    private static void listen(WebSocketOptions.Builder options, HostPort address) {
-        options.host(hostOrDefault(address.host())).port(address.port());
-    }
-
-    private static String hostOrDefault(String host) {
-        return host.isEmpty() ? ListenOptions.DEFAULT_HOST : host;
-    }
-
     private static Duration handshakeTimeout(ConfigValue value) {
         if (value.data() instanceof Long || value.stringOrNull() != null) {
             return ConfigScalars.timeout("websocket", value);
@@ -119,10 +112,6 @@ final class WebSocketReader {
             headers.put(name, text);
         });
         return headers;
-    }
-
-    private static @Nullable String emptyToNull(String text) {
-        return text.isEmpty() ? null : text;
     }
 
     private static @Nullable Duration zeroToNull(Duration duration) {

@@ -160,4 +160,9 @@ public final class ConfigScalars {
         Duration given = duration(key, value, problems);
         return given.isZero() || given.isNegative() ? null : given;
     }
+
+    /** An empty text counts as a value that is not set. */
+    public static @Nullable String emptyToNull(String text) {
+        return text.isEmpty() ? null : text;
+    }
 }
