@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.value.UnsupportedParts;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,7 +22,7 @@ final class IgnoredOptions {
             warnings.add("\"max_ha_assets\" has no effect: streams share a few groups");
         }
         if (options.cluster().writeTimeout() == WriteTimeoutPolicy.CLOSE) {
-            warnings.add("\"write_timeout\" of the cluster has no effect: " + LinkKeys.ONE_WRITE_POLICY);
+            warnings.add("\"write_timeout\" of the cluster has no effect: " + UnsupportedParts.ONE_WRITE_POLICY);
         }
         return warnings;
     }

@@ -2,12 +2,10 @@ package dev.natsbroker.broker.config;
 
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.value.Problems;
+import dev.natsbroker.broker.config.value.UnsupportedParts;
 
 /** The keys that routes, gateways and leaf nodes have in common with nats-server, and that leave nothing to choose here. */
 final class LinkKeys {
-
-    static final String ONE_WRITE_POLICY =
-            "a connection to another server ends when that takes nothing at all for write_deadline";
 
     private LinkKeys() {}
 
@@ -18,7 +16,7 @@ final class LinkKeys {
     /** What is done here is what nats-server calls retry, its default between servers. */
     static void writeTimeout(String key, ConfigValue value, Problems problems) {
         if (LimitKeys.writeTimeout(value) == WriteTimeoutPolicy.CLOSE) {
-            problems.withoutEffect(key, value, ONE_WRITE_POLICY);
+            problems.withoutEffect(key, value, UnsupportedParts.ONE_WRITE_POLICY);
         }
     }
 }

@@ -29,7 +29,7 @@ public final class SharingCheck {
         for (ExportOptions export : account.exports()) {
             for (String name : export.accounts()) {
                 if (!accounts.containsKey(name)) {
-                    throw SharingReader.missing(name, export.kind(), "export");
+                    throw missing(name, export.kind(), "export");
                 }
             }
             String problem = problemOf(export);
@@ -83,7 +83,7 @@ public final class SharingCheck {
     private @Nullable String problem(String importer, ImportOptions imported) {
         AccountOptions exporter = accounts.get(imported.account());
         if (exporter == null) {
-            throw SharingReader.missing(imported.account(), imported.kind(), "import");
+            throw missing(imported.account(), imported.kind(), "import");
         }
         if (imported.prefix() != null
                 && !Subjects.isLiteral(bytes(imported.prefix()), 0, bytes(imported.prefix()).length)) {
@@ -144,6 +144,10 @@ public final class SharingCheck {
         } catch (InvalidMappingException e) {
             return null; // reported when its own account is looked at
         }
+    }
+
+    private static ConfigException missing(String account, SharedKind kind, String what) {
+        return new ConfigException(GoFormat.quote(account) + " account not defined for " + name(kind) + " " + what);
     }
 
     private static String name(SharedKind kind) {

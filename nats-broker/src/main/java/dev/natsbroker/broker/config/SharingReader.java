@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.config;
 
-import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
 import dev.natsbroker.broker.config.value.Keys;
@@ -292,10 +291,5 @@ final class SharingReader {
 
     private static String name(SharedKind kind) {
         return kind == SharedKind.STREAM ? "stream" : "service";
-    }
-
-    /** What cannot be right for any accounts. */
-    static ConfigException missing(String account, SharedKind kind, String what) {
-        return new ConfigException(GoFormat.quote(account) + " account not defined for " + name(kind) + " " + what);
     }
 }

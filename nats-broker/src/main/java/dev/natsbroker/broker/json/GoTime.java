@@ -29,6 +29,11 @@ public final class GoTime {
      *
      * @throws GoJsonException with Go's text
      */
+    /** A time in nanoseconds since 1970; 0 is {@link #ZERO}. */
+    public static Instant ofEpochNanos(long nanos) {
+        return nanos == 0 ? ZERO : Instant.ofEpochSecond(0, nanos);
+    }
+
     public static Instant parse(String text) {
         return new GoTime(text).parse();
     }

@@ -32,7 +32,7 @@ class OptionsInUseTest {
 
     /** The components that no part of the engine reads directly. */
     private static final Set<String> EXCEPTIONS = Set.of(
-            // Named in a warning by NeedlessOptions.
+            // Named in a warning by IgnoredOptions.
             "ClusterOptions.writeTimeout",
             "JetStreamLimitOptions.maxHaAssets",
             "LimitOptions.disableMatchCache",

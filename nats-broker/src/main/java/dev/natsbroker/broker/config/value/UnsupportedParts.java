@@ -13,6 +13,9 @@ import java.util.Map;
  * where it only says that the part is off.
  */
 public final class UnsupportedParts {
+    /** Why {@code write_timeout} has no effect between servers. */
+    public static final String ONE_WRITE_POLICY =
+            "a connection to another server ends when that takes nothing at all for write_deadline";
 
     private UnsupportedParts() {}
 

@@ -1,12 +1,12 @@
 package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
-import dev.natsbroker.broker.jetstream.engine.StreamInfos;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.message.MessageCopy;
 import dev.natsbroker.broker.jetstream.stream.read.MessageGetRequest;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.GoTime;
 import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.json.JsonType;
 import dev.natsbroker.broker.json.JsonWritable;
@@ -85,7 +85,7 @@ final class MessageApi {
                 json.writeName("data");
                 json.writeBinary(message.payload());
             }
-            json.writeStringProperty("time", GoJson.text(StreamInfos.timeOf(message.timeNanos())));
+            json.writeStringProperty("time", GoJson.text(GoTime.ofEpochNanos(message.timeNanos())));
             json.writeEndObject();
         };
     }

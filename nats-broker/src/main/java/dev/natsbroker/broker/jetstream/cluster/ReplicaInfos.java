@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.engine.JetStream;
-import dev.natsbroker.broker.jetstream.engine.StreamInfos;
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.engine.Utf8Order;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
@@ -10,6 +9,7 @@ import dev.natsbroker.broker.jetstream.info.StreamInfo;
 import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
+import dev.natsbroker.broker.json.GoTime;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -63,9 +63,9 @@ record ReplicaInfos(ClusterContext cluster, Groups groups) {
                 store.messages(),
                 store.bytes(),
                 store.firstSequence(),
-                StreamInfos.timeOf(store.firstTimeNanos()),
+                GoTime.ofEpochNanos(store.firstTimeNanos()),
                 store.lastSequence(),
-                StreamInfos.timeOf(store.lastTimeNanos()),
+                GoTime.ofEpochNanos(store.lastTimeNanos()),
                 store.subjectCount(),
                 Map.of(),
                 store.deletedCount(),

@@ -1,11 +1,11 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
-import dev.natsbroker.broker.jetstream.engine.StreamInfos;
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.meta.GroupRecord;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.json.GoTime;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -54,14 +54,14 @@ record RescueInventory(List<RescueReport.Kept> streams, List<LeftOver> leftOver)
             StreamKey key, @Nullable StreamReplica copy, long missing) {
         if (copy == null) { // the replica has missed its creation or its arrival
             return CompletableFuture.completedFuture(
-                    new RescueReport.Kept(key.account(), key.name(), 0, 0, StreamInfos.timeOf(0), 0));
+                    new RescueReport.Kept(key.account(), key.name(), 0, 0, GoTime.ofEpochNanos(0), 0));
         }
         return copy.ask(() -> new RescueReport.Kept(
                 key.account(),
                 key.name(),
                 copy.store().messages(),
                 copy.store().lastSequence(),
-                StreamInfos.timeOf(copy.store().lastTimeNanos()),
+                GoTime.ofEpochNanos(copy.store().lastTimeNanos()),
                 missing));
     }
 

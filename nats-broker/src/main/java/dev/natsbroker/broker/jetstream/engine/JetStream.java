@@ -385,7 +385,17 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
 
     /** How the lanes work, in the order of their numbers; each answers when it comes to it. */
     public List<CompletableFuture<LaneFigures>> laneFigures() {
-        return lanes.stream().map(lane -> lane.lane().ask(lane::figures)).toList();
+        return lanes.stream()
+                .map(lane -> lane.lane().ask(() -> figuresOf(lane)))
+                .toList();
+    }
+
+    private static LaneFigures figuresOf(LaneResources lane) {
+        return new LaneFigures(
+                lane.number(),
+                lane.streams().get(),
+                lane.waitingForCommit(),
+                lane.local().figures());
     }
 
     /**

@@ -112,13 +112,9 @@ final class LaneResources implements JournalExecutor {
         return streams;
     }
 
-    /** The lane's statistics. */
-    LaneFigures figures() {
-        int waiting = 0;
-        for (LaneLog log : logs) {
-            waiting += log.commits().size();
-        }
-        return new LaneFigures(number, streams.get(), waiting, local.figures());
+    /** How many responses and deliveries wait for a commit. */
+    int waitingForCommit() {
+        return logs.stream().mapToInt(log -> log.commits().size()).sum();
     }
 
     @Override

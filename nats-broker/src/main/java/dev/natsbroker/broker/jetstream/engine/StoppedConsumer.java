@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.info.SequenceInfo;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
+import dev.natsbroker.broker.json.GoTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -47,6 +48,6 @@ public record StoppedConsumer(ConsumerDefinition definition, ConsumerState state
     }
 
     private static @Nullable Instant timeOf(long epochNanos) {
-        return epochNanos == 0 ? null : StreamInfos.timeOf(epochNanos);
+        return epochNanos == 0 ? null : GoTime.ofEpochNanos(epochNanos);
     }
 }

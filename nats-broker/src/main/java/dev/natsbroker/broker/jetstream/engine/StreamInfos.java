@@ -8,16 +8,14 @@ import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.StoreDamage;
 import dev.natsbroker.broker.jetstream.stream.Stream;
+import dev.natsbroker.broker.jetstream.stream.StreamSummary;
 import dev.natsbroker.broker.json.GoTime;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The StreamInfo that clients see. */
 public final class StreamInfos {
-    private static final long NANOS = 1_000_000_000L;
-
     private StreamInfos() {}
 
     /**
@@ -43,8 +41,7 @@ public final class StreamInfos {
 
     /** What a stream holds now. Called on its lane. */
     public static StreamState state(StreamConsumers consumers, boolean deletedDetails, String subjectsFilter) {
-        dev.natsbroker.broker.jetstream.stream.StreamSummary state =
-                consumers.stream().operations().state(deletedDetails, subjectsFilter);
+        StreamSummary state = consumers.stream().operations().state(deletedDetails, subjectsFilter);
         Map<String, Long> subjects = state.subjects();
         List<Long> deleted = state.deleted();
         StoreDamage damage = state.damage();
@@ -52,22 +49,15 @@ public final class StreamInfos {
                 state.messages(),
                 state.bytes(),
                 state.firstSequence(),
-                timeOf(state.firstTimeNanos()),
+                GoTime.ofEpochNanos(state.firstTimeNanos()),
                 state.lastSequence(),
-                timeOf(state.lastTimeNanos()),
+                GoTime.ofEpochNanos(state.lastTimeNanos()),
                 state.subjectCount(),
                 subjects == null ? Map.of() : subjects,
                 state.deletedCount(),
                 deleted == null ? List.of() : deleted,
                 damage == null ? null : new LostData(damage.sequences(), damage.bytes()),
                 consumers.count());
-    }
-
-    /** A time in nanoseconds since 1970; 0 is Go's zero time. */
-    public static Instant timeOf(long nanos) {
-        return nanos == 0
-                ? GoTime.ZERO
-                : Instant.ofEpochSecond(Math.floorDiv(nanos, NANOS), Math.floorMod(nanos, NANOS));
     }
 
     /** The same with another configuration. */
