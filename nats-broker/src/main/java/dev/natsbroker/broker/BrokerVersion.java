@@ -1,6 +1,7 @@
 package dev.natsbroker.broker;
 
 import dev.natsbroker.broker.runtime.CompatibleVersion;
+import dev.natsbroker.broker.server.ProductVersion;
 
 /** The versions that this broker tells. */
 public final class BrokerVersion {

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.MonitoringServer;
 import dev.natsbroker.broker.monitoring.ServersView;
+import dev.natsbroker.broker.server.BrokerRuntime;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;

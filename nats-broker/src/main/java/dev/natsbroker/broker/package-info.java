@@ -1,4 +1,4 @@
-/** The broker: builder, life cycle and the wiring of all parts. */
+/** Starts, reloads and stops a broker inside a JVM. */
 @API(status = API.Status.STABLE)
 @NullMarked
 package dev.natsbroker.broker;

@@ -7,6 +7,10 @@ import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.monitoring.ProcessStats;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.server.BrokerRuntime;
+import dev.natsbroker.broker.server.service.Environment;
+import dev.natsbroker.broker.server.service.Interceptors;
+import dev.natsbroker.broker.server.service.Machine;
 import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.transport.simulation.SimulatedHost;
 import java.io.IOException;
@@ -45,29 +49,29 @@ public final class SimulatedMachine extends Machine {
     }
 
     @Override
-    Network network(EngineOptions engine, BrokerClock clock, RandomGenerator random) {
+    public Network network(EngineOptions engine, BrokerClock clock, RandomGenerator random) {
         return host;
     }
 
     @Override
-    Lane lane(String name, BrokerClock clock, Consumer<Throwable> onFailure) {
+    public Lane lane(String name, BrokerClock clock, Consumer<Throwable> onFailure) {
         control = Lane.on(host.thread(name), name, clock, onFailure);
         return control;
     }
 
     /** Servers send these figures to each other, and a seed has to repeat every byte. */
     @Override
-    ProcessStats process() {
+    public ProcessStats process() {
         return new ProcessStats(() -> 0, () -> 0, () -> 1, () -> 0);
     }
 
     @Override
-    ExecutorService thread(String name) {
+    public ExecutorService thread(String name) {
         return host.thread(name);
     }
 
     @Override
-    ExecutorService occasionalThread(String name) {
+    public ExecutorService occasionalThread(String name) {
         return host.thread(name);
     }
 }

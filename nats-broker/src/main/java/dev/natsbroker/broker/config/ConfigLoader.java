@@ -4,6 +4,7 @@ import dev.natsbroker.broker.config.conf.ConfigDocument;
 import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.conf.ConfigFiles;
 import dev.natsbroker.broker.config.conf.ConfigParser;
+import dev.natsbroker.broker.config.reader.OptionsReader;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 

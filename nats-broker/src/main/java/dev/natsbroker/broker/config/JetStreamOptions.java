@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,8 +127,13 @@ public record JetStreamOptions(
                 Map.of());
     }
 
-    /** Why a text cannot be the name of a domain, in nats-server's words; null if it can. */
-    static @Nullable String problemOfDomain(String domain) {
+    /**
+     * Why a text cannot be the name of a domain, in nats-server's words; null if it can.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public static @Nullable String problemOfDomain(String domain) {
         if (domain.isEmpty()) {
             return "invalid domain name: it is empty, use one word or leave it out";
         }

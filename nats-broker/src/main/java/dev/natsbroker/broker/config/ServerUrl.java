@@ -57,7 +57,7 @@ public record ServerUrl(
     }
 
     /** The same with another port. */
-    ServerUrl withPort(int other) {
+    public ServerUrl withPort(int other) {
         return new ServerUrl(scheme, host, other, login, path);
     }
 

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.config;
 
 import dev.natsbroker.broker.config.conf.GoFormat;
 import dev.natsbroker.broker.subject.Subjects;
+import org.apiguardian.api.API;
 
 /**
  * Traces the messages of an account whose {@code traceparent} header says that they are sampled.
@@ -25,7 +26,13 @@ public record TraceOptions(String destination, int samplingPercent) {
         }
     }
 
-    static boolean isDestination(String subject) {
+    /**
+     * Whether traces can be published to a subject.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public static boolean isDestination(String subject) {
         return Subjects.isValid(subject) && Subjects.isLiteral(subject);
     }
 }

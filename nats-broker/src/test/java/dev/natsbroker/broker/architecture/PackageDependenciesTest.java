@@ -11,6 +11,8 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.natsbroker.broker.config.ConfigLoader;
+import dev.natsbroker.broker.config.reader.OptionsReader;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -82,12 +84,14 @@ class PackageDependenciesTest {
         return packageName.equals(PackageTable.BASE) || packageName.startsWith(PackageTable.BASE + ".");
     }
 
+    /** {@code ConfigLoader} is released in the package of the options that its readers fill; no other class there may use them. */
     @Test
     void shouldBeFreeOfPackageCycles() {
         slices().matching(PackageTable.BASE + ".(**)")
                 .should()
                 .beFreeOfCycles()
                 .ignoreDependency(DescribedPredicate.alwaysTrue(), BRIDGE)
+                .ignoreDependency(ConfigLoader.class, OptionsReader.class)
                 .allowEmptyShould(true)
                 .check(ENGINE);
     }

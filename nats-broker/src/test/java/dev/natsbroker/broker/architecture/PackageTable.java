@@ -17,6 +17,9 @@ final class PackageTable {
 
     static final String BASE = "dev.natsbroker.broker";
 
+    /** Whoever may use this package may use those below it, whose types its methods take and return. */
+    private static final String ENGINE = "jetstream.engine";
+
     /** What a stream is made of. */
     private static final String[] STREAM_PARTS = {
         "jetstream.stream.core",
@@ -39,7 +42,9 @@ final class PackageTable {
         row("config.conf", "runtime", "text");
         row("config.flags", "config.conf", "text");
         row("config.value", "config.conf", "subject", "runtime", "text");
-        row("config", "config.conf", "config.flags", "config.value", "subject", "runtime", "text");
+        row("config.reader", "config", "config.conf", "config.value", "subject", "runtime", "text");
+        // The released ConfigLoader calls the readers: see PackageDependenciesTest.shouldBeFreeOfPackageCycles.
+        row("config", "config.reader", "config.conf", "config.flags", "config.value", "subject", "runtime", "text");
         row("auth", "protocol", "config", "message", "subject", "runtime");
         row("account", "auth", "config", "message", "subject", "runtime");
         row("events", "json", "message", "runtime");
@@ -102,6 +107,15 @@ final class PackageTable {
         streamRow("jetstream.stream.read", "jetstream.stream.core");
         streamRow("jetstream.stream", STREAM_PARTS);
         streamRow("jetstream.consumer", with(STREAM_PARTS, "jetstream.stream"));
+        streamRow("jetstream.engine.limits", "jetstream.stream.core");
+        streamRow("jetstream.engine.disk", "jetstream.store.file");
+        streamRow("jetstream.engine.log", "jetstream.stream.core", "jetstream.store.file");
+        streamRow(
+                "jetstream.engine.storage",
+                "jetstream.engine.log",
+                "jetstream.stream.core",
+                "jetstream.store.file",
+                "account");
         streamRow(
                 "jetstream.engine",
                 with(
@@ -148,14 +162,64 @@ final class PackageTable {
         monitoringRow("monitoring.meters", "monitoring.pages", "monitoring.jetstream", "monitoring");
         monitoringRow("monitoring.pages", "monitoring.jetstream", "monitoring");
         monitoringRow("system", "jwt", "trace", "monitoring.pages", "monitoring.jetstream", "monitoring");
-        // The root wires everything; nobody depends on it.
-        row("", ALLOWED.keySet().toArray(String[]::new));
+        serviceRow("server.service", "jetstream.engine");
+        serviceRow("server.accounts", "cluster", "routing", "jetstream.model");
+        serviceRow("server.auth", "system");
+        serviceRow("server.clients", "connection", "protocol", "websocket");
+        serviceRow(
+                "server.cluster",
+                "server.clients",
+                "cluster",
+                "cluster.route",
+                "cluster.gateway",
+                "cluster.leaf",
+                "routing",
+                "websocket",
+                "jetstream.cluster",
+                "jetstream.peer");
+        serviceRow(
+                "server.jetstream",
+                "events",
+                "jetstream.api",
+                "jetstream.cluster",
+                "jetstream.engine",
+                "jetstream.info",
+                "jetstream.model",
+                "jetstream.peer",
+                "replication",
+                "replication.network",
+                "replication.ratis");
+        serviceRow("server.admin", "system", "cluster.leaf", "jetstream.model");
+        // Opens the services; only the root depends on it.
+        row("server", ALLOWED.keySet().toArray(String[]::new));
+        row("", "server", "server.service", "config", "disk", "monitoring", "runtime", "transport", "jetstream.engine");
     }
 
     private PackageTable() {}
 
     private static void row(String name, String... allowed) {
         ALLOWED.put(name, new LinkedHashSet<>(Arrays.asList(allowed)));
+    }
+
+    /** What every service of a broker may use. */
+    private static void serviceRow(String name, String... allowed) {
+        row(
+                name,
+                with(
+                        allowed,
+                        "server.service",
+                        "monitoring",
+                        "transport",
+                        "link",
+                        "lane",
+                        "jwt",
+                        "account",
+                        "auth",
+                        "config",
+                        "disk",
+                        "message",
+                        "subject",
+                        "runtime"));
     }
 
     /** What everything about other servers may use. */
@@ -254,7 +318,9 @@ final class PackageTable {
     }
 
     static boolean allows(String user, String used) {
-        return user.equals(used) || ALLOWED.getOrDefault(user, Set.of()).contains(used);
+        Set<String> row = ALLOWED.getOrDefault(user, Set.of());
+        boolean mayUseEngine = user.equals(ENGINE) || row.contains(ENGINE);
+        return user.equals(used) || row.contains(used) || (mayUseEngine && used.startsWith(ENGINE + "."));
     }
 
     /** The name used in the table for a package below the base package, "" for the base package itself. */

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
-import dev.natsbroker.broker.jetstream.engine.Tier;
+import dev.natsbroker.broker.jetstream.engine.limits.Tier;
 import dev.natsbroker.broker.jetstream.info.AccountInfo;
 import dev.natsbroker.broker.jetstream.info.AccountTier;
 import dev.natsbroker.broker.jetstream.info.JetStreamAccountLimits;

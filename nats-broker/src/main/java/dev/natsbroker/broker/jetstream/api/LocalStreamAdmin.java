@@ -2,12 +2,12 @@ package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.events.AssetAction;
 import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
-import dev.natsbroker.broker.jetstream.engine.AccountStreams;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
-import dev.natsbroker.broker.jetstream.engine.StorageUsage;
 import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamInfos;
+import dev.natsbroker.broker.jetstream.engine.limits.AccountStreams;
+import dev.natsbroker.broker.jetstream.engine.limits.StorageUsage;
 import dev.natsbroker.broker.jetstream.info.StreamAlternate;
 import dev.natsbroker.broker.jetstream.info.StreamInfo;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;

@@ -1,11 +1,11 @@
 package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.jetstream.api.archive.ArchiveEntry;
-import dev.natsbroker.broker.jetstream.engine.ConsumerArchive;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamInfos;
+import dev.natsbroker.broker.jetstream.engine.storage.ConsumerArchive;
 import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;

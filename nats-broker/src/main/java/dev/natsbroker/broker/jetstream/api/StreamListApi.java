@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.jetstream.api;
 
-import dev.natsbroker.broker.jetstream.engine.AccountStreams;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
-import dev.natsbroker.broker.jetstream.engine.Utf8Order;
+import dev.natsbroker.broker.jetstream.engine.limits.AccountStreams;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.model.Utf8Order;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,14 +1,14 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
-import dev.natsbroker.broker.jetstream.engine.AccountResources;
-import dev.natsbroker.broker.jetstream.engine.AccountTotals;
 import dev.natsbroker.broker.jetstream.engine.ConsumerEntry;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
-import dev.natsbroker.broker.jetstream.engine.RemainingLimits;
 import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
-import dev.natsbroker.broker.jetstream.engine.Tier;
+import dev.natsbroker.broker.jetstream.engine.limits.AccountResources;
+import dev.natsbroker.broker.jetstream.engine.limits.AccountTotals;
+import dev.natsbroker.broker.jetstream.engine.limits.RemainingLimits;
+import dev.natsbroker.broker.jetstream.engine.limits.Tier;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;

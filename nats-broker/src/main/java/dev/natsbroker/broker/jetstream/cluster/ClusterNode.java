@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.engine.JetStream;
-import dev.natsbroker.broker.jetstream.engine.StoreSizes;
 import dev.natsbroker.broker.jetstream.engine.StreamHosting;
+import dev.natsbroker.broker.jetstream.engine.disk.StoreSizes;
 import dev.natsbroker.broker.jetstream.meta.Catalog;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.model.Usage;

@@ -2,8 +2,8 @@ package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.events.OutOfSpace;
 import dev.natsbroker.broker.jetstream.engine.ServerNames;
-import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
+import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.group.CommitTimes;
 import dev.natsbroker.broker.jetstream.group.GroupHost;
 import dev.natsbroker.broker.jetstream.group.GroupLeader;

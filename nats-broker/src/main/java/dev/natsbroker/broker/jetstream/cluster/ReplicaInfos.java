@@ -2,12 +2,12 @@ package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
-import dev.natsbroker.broker.jetstream.engine.Utf8Order;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.info.StreamInfo;
 import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.model.Utf8Order;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.json.GoTime;
 import java.util.Comparator;

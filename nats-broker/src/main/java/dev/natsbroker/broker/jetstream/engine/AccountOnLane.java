@@ -2,6 +2,11 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.LimitOptions;
+import dev.natsbroker.broker.jetstream.engine.disk.MessageHeap;
+import dev.natsbroker.broker.jetstream.engine.limits.AccountResources;
+import dev.natsbroker.broker.jetstream.engine.log.StreamQuantum;
+import dev.natsbroker.broker.jetstream.engine.storage.LaneResources;
+import dev.natsbroker.broker.jetstream.engine.storage.StreamStorage;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.lane.LaneReceiver;

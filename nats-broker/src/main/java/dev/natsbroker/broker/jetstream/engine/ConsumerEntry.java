@@ -1,6 +1,9 @@
 package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.jetstream.consumer.Consumer;
+import dev.natsbroker.broker.jetstream.engine.storage.ConsumerArchive;
+import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
+import dev.natsbroker.broker.jetstream.engine.storage.StoppedConsumer;
 import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;

@@ -1,5 +1,10 @@
 package dev.natsbroker.broker.jetstream.engine;
 
+import dev.natsbroker.broker.jetstream.engine.disk.StoreRoot;
+import dev.natsbroker.broker.jetstream.engine.disk.UnreadableStream;
+import dev.natsbroker.broker.jetstream.engine.storage.FileStorage;
+import dev.natsbroker.broker.jetstream.engine.storage.LaneResources;
+import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.journal.LogRecovery;
 import dev.natsbroker.broker.jetstream.journal.RecoveryReport;
 import dev.natsbroker.broker.jetstream.store.file.ConsumerStates;

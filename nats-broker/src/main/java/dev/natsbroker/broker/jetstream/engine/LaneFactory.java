@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.account.AccountPublishers;
 import dev.natsbroker.broker.config.JetStreamOptions;
+import dev.natsbroker.broker.jetstream.engine.log.LaneLog;
+import dev.natsbroker.broker.jetstream.engine.storage.LaneResources;
 import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.stream.core.CommitQueue;
 import dev.natsbroker.broker.jetstream.stream.core.StreamServices;

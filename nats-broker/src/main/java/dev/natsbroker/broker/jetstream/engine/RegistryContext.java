@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.config.JetStreamOptions;
+import dev.natsbroker.broker.jetstream.engine.limits.StorageUsage;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import java.util.function.Supplier;

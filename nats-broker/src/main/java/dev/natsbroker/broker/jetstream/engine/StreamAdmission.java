@@ -1,5 +1,8 @@
 package dev.natsbroker.broker.jetstream.engine;
 
+import dev.natsbroker.broker.jetstream.engine.limits.AccountResources;
+import dev.natsbroker.broker.jetstream.engine.limits.AccountStreams;
+import dev.natsbroker.broker.jetstream.engine.limits.Tier;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.StorageType;

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.engine;
 import dev.natsbroker.broker.events.Advisory;
 import dev.natsbroker.broker.events.AdvisoryPublisher;
 import dev.natsbroker.broker.jetstream.consumer.Consumer;
+import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.Nuid;

@@ -2,11 +2,15 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.events.AdvisoryPublisher;
 import dev.natsbroker.broker.events.AssetAction;
+import dev.natsbroker.broker.jetstream.engine.storage.ConsumerArchive;
+import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
+import dev.natsbroker.broker.jetstream.engine.storage.StoppedConsumer;
 import dev.natsbroker.broker.jetstream.model.ConsumerAction;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.model.Utf8Order;
 import dev.natsbroker.broker.jetstream.rules.ConsumerConfigRules;
 import dev.natsbroker.broker.jetstream.rules.ConsumerUpdateRules;
 import dev.natsbroker.broker.jetstream.rules.ServerLimits;

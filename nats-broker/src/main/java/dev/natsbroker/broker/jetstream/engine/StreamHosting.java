@@ -1,5 +1,13 @@
 package dev.natsbroker.broker.jetstream.engine;
 
+import dev.natsbroker.broker.jetstream.engine.log.BacklogSpace;
+import dev.natsbroker.broker.jetstream.engine.log.LaneLog;
+import dev.natsbroker.broker.jetstream.engine.log.LogScheduler;
+import dev.natsbroker.broker.jetstream.engine.log.LogWindow;
+import dev.natsbroker.broker.jetstream.engine.storage.FileStorage;
+import dev.natsbroker.broker.jetstream.engine.storage.LaneResources;
+import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
+import dev.natsbroker.broker.jetstream.engine.storage.StreamStorage;
 import dev.natsbroker.broker.jetstream.journal.CommandLog;
 import dev.natsbroker.broker.jetstream.journal.SharedLog;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreContext;

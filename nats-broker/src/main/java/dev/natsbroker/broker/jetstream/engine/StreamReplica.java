@@ -1,5 +1,9 @@
 package dev.natsbroker.broker.jetstream.engine;
 
+import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
+import dev.natsbroker.broker.jetstream.engine.storage.StoppedConsumer;
+import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
+import dev.natsbroker.broker.jetstream.engine.storage.StreamStorage;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StorageType;

@@ -1,5 +1,10 @@
 package dev.natsbroker.broker.jetstream.engine;
 
+import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
+import dev.natsbroker.broker.jetstream.engine.storage.FileStorage;
+import dev.natsbroker.broker.jetstream.engine.storage.LaneResources;
+import dev.natsbroker.broker.jetstream.engine.storage.StoppedConsumer;
+import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.runtime.ServerLog;

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.group;
 
-import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
+import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.group;
 
 import dev.natsbroker.broker.disk.DiskFullException;
-import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
+import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.group;
 
 import dev.natsbroker.broker.disk.SideBySide;
-import dev.natsbroker.broker.jetstream.engine.StreamDefinition;
+import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
 import dev.natsbroker.broker.jetstream.replica.ImportedFolders;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreContext;

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.move;
 
-import dev.natsbroker.broker.jetstream.engine.ConsumerDefinition;
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
+import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import java.util.LinkedHashMap;

@@ -5,7 +5,7 @@ import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.LaneFigures;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
-import dev.natsbroker.broker.jetstream.engine.UnreadableStream;
+import dev.natsbroker.broker.jetstream.engine.disk.UnreadableStream;
 import dev.natsbroker.broker.jetstream.store.StoreDamage;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.monitoring.meters;
 import dev.natsbroker.broker.config.JetStreamMeterOptions;
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.jetstream.engine.LaneFigures;
-import dev.natsbroker.broker.jetstream.engine.StorageUsage;
+import dev.natsbroker.broker.jetstream.engine.limits.StorageUsage;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamStats;

@@ -15,7 +15,7 @@ import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.JetStreamInterceptor;
 import dev.natsbroker.broker.jetstream.engine.LaneFactory;
 import dev.natsbroker.broker.jetstream.engine.ServerNames;
-import dev.natsbroker.broker.jetstream.engine.StorageParts;
+import dev.natsbroker.broker.jetstream.engine.disk.StorageParts;
 import dev.natsbroker.broker.jetstream.journal.JournalOptions;
 import dev.natsbroker.broker.jetstream.journal.SyncExecutor;
 import dev.natsbroker.broker.jetstream.journal.SyncPolicy;

@@ -1,0 +1,66 @@
+package dev.natsbroker.broker.config.reader;
+
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.StaplingMode;
+import dev.natsbroker.broker.config.TlsOptions;
+import dev.natsbroker.broker.config.conf.ConfigValue;
+import dev.natsbroker.broker.config.value.UnsupportedParts;
+import java.util.Map;
+
+/** Reads {@code ocsp}: a truth value, or a map with the {@code mode}. */
+final class StaplingReader {
+    private StaplingReader() {}
+
+    static StaplingMode read(ConfigValue value) {
+        Boolean flag = value.booleanOrNull();
+        if (flag != null) {
+            return flag ? StaplingMode.AUTO : StaplingMode.OFF;
+        }
+        Map<String, ConfigValue> fields = value.mapOrNull();
+        if (fields == null) {
+            throw value.error("error parsing ocsp config: unsupported type " + value.typeName());
+        }
+        StaplingMode mode = StaplingMode.AUTO;
+        for (Map.Entry<String, ConfigValue> field : fields.entrySet()) {
+            switch (field.getKey()) {
+                case "mode" -> mode = mode(field.getValue());
+                case "url", "urls" ->
+                    UnsupportedParts.requireOff(
+                            field.getKey(),
+                            field.getValue(),
+                            "start the JVM with -Djdk.tls.stapling.responderURI=URL for certificates that name no responder");
+                default -> throw field.getValue().error("error parsing ocsp config: unsupported field string");
+            }
+        }
+        return mode;
+    }
+
+    private static StaplingMode mode(ConfigValue value) {
+        return switch (value.string()) {
+            case "always" -> StaplingMode.ALWAYS;
+            case "must" -> StaplingMode.MUST;
+            case "auto" -> StaplingMode.AUTO;
+            case "never" -> StaplingMode.OFF;
+            default -> throw value.error("error parsing ocsp config: unsupported ocsp mode string");
+        };
+    }
+
+    /** The mode of options that a file is read over. */
+    static StaplingMode modeOf(BrokerOptions options) {
+        TlsOptions tls = options.tls() == null ? options.webSocket().tls() : options.tls();
+        return tls == null ? StaplingMode.OFF : tls.stapling();
+    }
+
+    /** The same mode for all ports that have TLS. */
+    static BrokerOptions apply(StaplingMode mode, BrokerOptions options) {
+        TlsOptions tls = options.tls();
+        TlsOptions webSocketTls = options.webSocket().tls();
+        return options.toBuilder()
+                .tls(tls == null ? null : tls.toBuilder().stapling(mode).build())
+                .webSocket(webSocket -> webSocket.tls(
+                        webSocketTls == null
+                                ? null
+                                : webSocketTls.toBuilder().stapling(mode).build()))
+                .build();
+    }
+}

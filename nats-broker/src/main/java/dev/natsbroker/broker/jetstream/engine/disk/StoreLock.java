@@ -1,0 +1,97 @@
+package dev.natsbroker.broker.jetstream.engine.disk;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps other servers out of a store, be they in another process or in this one.
+ *
+ * <p>The operating system gives the lock to the process, and takes it away when <em>any</em> descriptor of the file is closed. So a second
+ * broker in this JVM must not even open the file: a system property says that the folder is taken, which holds over class loaders, too.
+ */
+public final class StoreLock implements AutoCloseable {
+    private static final String TAKEN = "dev.natsbroker.store.";
+
+    private final String key;
+    private final FileChannel file;
+    private final FileLock lock;
+
+    private StoreLock(String key, FileChannel file, FileLock lock) {
+        this.key = key;
+        this.file = file;
+        this.lock = lock;
+    }
+
+    /**
+     * Takes the folder, which is there.
+     *
+     * @throws IOException if another server has it, or there can be no lock
+     */
+    public static StoreLock take(Path root) throws IOException {
+        String key = TAKEN + identity(root);
+        if (System.getProperties().putIfAbsent(key, root.toString()) != null) {
+            throw inUse(root, "another server of this JVM");
+        }
+        StoreLock taken = null;
+        try {
+            taken = lock(root, key);
+        } finally {
+            if (taken == null) {
+                System.getProperties().remove(key);
+            }
+        }
+        return taken;
+    }
+
+    private static StoreLock lock(Path root, String key) throws IOException {
+        FileChannel file = FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileLock lock = null;
+        try {
+            lock = tryLock(file);
+        } finally {
+            if (lock == null) {
+                file.close();
+            }
+        }
+        if (lock == null) {
+            throw inUse(root, "another server");
+        }
+        return new StoreLock(key, file, lock);
+    }
+
+    /** The same for all names of a folder. */
+    private static String identity(Path root) throws IOException {
+        Object key = Files.readAttributes(root, BasicFileAttributes.class).fileKey();
+        return key == null ? root.toRealPath().toString() : key.toString();
+    }
+
+    private static @Nullable FileLock tryLock(FileChannel file) throws IOException {
+        try {
+            return file.tryLock();
+        } catch (OverlappingFileLockException e) {
+            return null; // by an older version of this broker in another class loader
+        }
+    }
+
+    private static IOException inUse(Path root, String who) {
+        return new IOException("The JetStream store " + root + " is in use by " + who
+                + ": stop that one, or choose another store_dir");
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            lock.release();
+            file.close();
+        } finally {
+            System.getProperties().remove(key);
+        }
+    }
+}

@@ -1,0 +1,15 @@
+package dev.natsbroker.broker.jetstream.engine.limits;
+
+/**
+ * What is left of an account's limits for this server, by the latest reports of all servers.
+ *
+ * @param memoryCeilings by the number of a stream's replicas: up to where the account's usage on this server may grow; negative for no limit
+ * @param fileCeilings the same for files
+ */
+public record RemainingLimits(long[] memoryCeilings, long[] fileCeilings) {
+
+    boolean hasSpaceFor(StorageUsage here, boolean memory, long bytes, int replicas) {
+        long ceiling = (memory ? memoryCeilings : fileCeilings)[replicas];
+        return ceiling < 0 || here.used(memory) + bytes <= ceiling;
+    }
+}

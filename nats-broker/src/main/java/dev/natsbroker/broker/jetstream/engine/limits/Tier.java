@@ -1,0 +1,87 @@
+package dev.natsbroker.broker.jetstream.engine.limits;
+
+import dev.natsbroker.broker.config.JetStreamAccountOptions;
+import dev.natsbroker.broker.jetstream.model.StorageType;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.model.Usage;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The streams of an account that share limits: all of them, or those with one number of replicas if the account has tiers.
+ *
+ * @param limits what they may use
+ * @param replicas their number of replicas; 0 for all streams, each of whose replicas counts
+ */
+public record Tier(JetStreamAccountOptions limits, int replicas) {
+
+    /** The tier of streams with so many replicas; null if the account may have none. */
+    public static @Nullable Tier of(JetStreamAccountOptions account, int replicas) {
+        if (account.tiers().isEmpty()) {
+            return new Tier(account, 0);
+        }
+        JetStreamAccountOptions limits = account.tiers().get("R" + replicas);
+        return limits == null ? null : new Tier(limits, replicas);
+    }
+
+    /** How often a byte of a stream with so many replicas counts; 0 if the stream belongs to another tier. */
+    public int weightOf(int ofStream) {
+        if (replicas == 0) {
+            return ofStream;
+        }
+        return replicas == ofStream ? 1 : 0;
+    }
+
+    /** The limit in bytes, negative for none. */
+    public long bytesMax(boolean memory) {
+        return memory ? limits.maxMemoryBytes() : limits.maxFileBytes();
+    }
+
+    /** What the streams of this tier hold. */
+    public long used(List<Usage> usage, boolean memory) {
+        return usage.stream()
+                .mapToLong(each -> weightOf(each.replicas()) * (memory ? each.memoryBytes() : each.fileBytes()))
+                .sum();
+    }
+
+    /** What all their replicas hold: an account's info shows that, although the limit of a tier counts a stream once. */
+    public long stored(List<Usage> usage, boolean memory) {
+        return used(usage, memory) * Math.max(1, replicas);
+    }
+
+    /** How many consumers they have. */
+    public int consumers(List<Usage> usage) {
+        return usage.stream()
+                .filter(each -> weightOf(each.replicas()) > 0)
+                .mapToInt(Usage::consumers)
+                .sum();
+    }
+
+    /** What they reserve of the limit. */
+    public long reserved(List<StreamConfig> streams, boolean memory) {
+        return configs(streams, memory)
+                .mapToLong(config -> weightOf(config.numReplicas()) * Math.max(0, config.maxBytes()))
+                .sum();
+    }
+
+    /** The sum of their {@code max_bytes}, whatever their replicas: what an account's info shows as reserved. */
+    public long maxBytes(List<StreamConfig> streams, boolean memory) {
+        return configs(streams, memory)
+                .mapToLong(config -> Math.max(0, config.maxBytes()))
+                .sum();
+    }
+
+    private Stream<StreamConfig> configs(List<StreamConfig> streams, boolean memory) {
+        return streams.stream()
+                .filter(config ->
+                        (config.storage() == StorageType.MEMORY) == memory && weightOf(config.numReplicas()) > 0);
+    }
+
+    /** How many they are. */
+    public long count(List<StreamConfig> streams) {
+        return streams.stream()
+                .filter(stream -> weightOf(stream.numReplicas()) > 0)
+                .count();
+    }
+}

@@ -1,0 +1,68 @@
+package dev.natsbroker.broker.jetstream.engine.log;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/** The memory of all {@linkplain MessageBacklog backlogs} of a lane, and its limits. Owned by the lane. */
+public final class BacklogSpace {
+    static final int CHUNK_BYTES = 16 << 10;
+
+    private static final int SPARE_CHUNKS_MAX = 256;
+    private static final int KEPT_SCRATCH_BYTES_MAX = 2 << 20;
+
+    /** Publishers that wait for their acknowledgements seldom have this much on its way, and then nobody has to pause. */
+    private static final long CROWDED_BYTES = 16L << 20;
+
+    private final long bytesMax;
+    private final Deque<byte[]> spare = new ArrayDeque<>();
+    private byte[] scratch = {};
+    private long bytes;
+    private int backlogs;
+
+    public BacklogSpace(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    byte[] takeChunk() {
+        byte[] chunk = spare.poll();
+        return chunk == null ? new byte[CHUNK_BYTES] : chunk;
+    }
+
+    void giveBack(byte[] chunk) {
+        if (spare.size() < SPARE_CHUNKS_MAX) {
+            spare.push(chunk);
+        }
+    }
+
+    /** An array of at least this length, which is valid until the next call. */
+    byte[] scratch(int length) {
+        if (scratch.length < length) {
+            scratch = new byte[Math.max(length, Math.min(2 * length, KEPT_SCRATCH_BYTES_MAX))];
+        }
+        return scratch;
+    }
+
+    /** A backlog has another size. */
+    void resized(long before, long after) {
+        bytes += after - before;
+        backlogs += Long.signum(after) - Long.signum(before);
+        if (backlogs == 0 && scratch.length > KEPT_SCRATCH_BYTES_MAX) {
+            scratch = new byte[0];
+        }
+    }
+
+    /** Whether a backlog of this size is at least half as long as the average one. Only their publishers are paused or refused. */
+    boolean isLong(long backlogBytes) {
+        return backlogBytes > 0 && 2 * backlogBytes * backlogs >= bytes;
+    }
+
+    /** Whether publishers have to pause. */
+    boolean isCrowded() {
+        return bytes > Math.min(CROWDED_BYTES, bytesMax / 2);
+    }
+
+    /** Whether messages have to be refused. */
+    boolean isFull() {
+        return bytes >= bytesMax;
+    }
+}

@@ -1,0 +1,173 @@
+package dev.natsbroker.broker.jetstream.engine.log;
+
+import dev.natsbroker.broker.jetstream.journal.CommandLog;
+import dev.natsbroker.broker.jetstream.journal.JournalFailedException;
+import dev.natsbroker.broker.jetstream.journal.JournalFigures;
+import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
+import dev.natsbroker.broker.jetstream.journal.LogListener;
+import dev.natsbroker.broker.jetstream.journal.SharedLog;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.store.file.ReadCache;
+import dev.natsbroker.broker.jetstream.store.file.UnwrittenTails;
+import dev.natsbroker.broker.jetstream.stream.core.CommitQueue;
+import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
+import dev.natsbroker.broker.runtime.ServerLog;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A log on its lane, with the answers that wait for it. A lane may carry streams of several logs. The log is opened after the recovery of its
+ * streams. Owned by the lane, except for {@link #commands}, {@link #takesStreams} and {@link #failure}.
+ */
+public final class LaneLog implements LogListener {
+    private final int lane;
+    private final StreamServices shared;
+    private final ServerLog serverLog;
+    private final DeferredLog current = new DeferredLog();
+    private volatile @Nullable String failure;
+    private UnwrittenTails tails = UnwrittenTails.writtenAtOnce(Long.MAX_VALUE);
+    private final ReadCache readCache = new ReadCache();
+    private @Nullable LogScheduler shares;
+
+    /**
+     * A log that is not open yet.
+     *
+     * @param lane the number of the lane, for messages
+     * @param shared what the streams of this log share, with a queue of their own
+     */
+    public LaneLog(int lane, StreamServices shared, ServerLog serverLog) {
+        this.lane = lane;
+        this.shared = shared;
+        this.serverLog = serverLog;
+    }
+
+    /** What the streams of this log share. */
+    public StreamServices shared() {
+        return shared;
+    }
+
+    /** The answers that wait for the log. */
+    public CommitQueue commits() {
+        return shared.commits();
+    }
+
+    /** Where its stores write. Thread-safe. */
+    public CommandLog commands() {
+        return current;
+    }
+
+    /** What the streams of this log have read from their files. */
+    public ReadCache readCache() {
+        return readCache;
+    }
+
+    /** What the streams of this log hold in memory only. */
+    public UnwrittenTails tails() {
+        return tails;
+    }
+
+    /** The log; fails if it is not open. */
+    public SharedLog log() {
+        SharedLog own = current.get();
+        if (own == null) {
+            throw new IllegalStateException("The log of lane " + lane + " is not open yet");
+        }
+        return own;
+    }
+
+    /** Leaves a deleted stream out of checkpoints. */
+    public void unregister(JournaledAsset deleted) {
+        SharedLog own = current.get();
+        if (own != null) {
+            own.unregister(deleted);
+        }
+    }
+
+    /** Whether new streams can be placed here: the log has not failed. Thread-safe. */
+    public boolean takesStreams() {
+        return failure == null;
+    }
+
+    /** Why the log takes nothing more until a restart, or null. Thread-safe. */
+    public @Nullable String failure() {
+        return failure;
+    }
+
+    /** @param unwritten counts what the streams hold in memory only */
+    public void opened(SharedLog log, UnwrittenTails unwritten) {
+        current.opened(log);
+        tails = unwritten;
+        commits().durable(log.durablePosition()); // requests for older state do not wait
+    }
+
+    /** Has the streams take turns at the log, and only the publishers of the busy ones pause when it does not keep up. */
+    public void divide(LogScheduler among) {
+        shares = among;
+    }
+
+    /** Null unless the log is {@linkplain #divide divided}. */
+    public @Nullable LogScheduler shares() {
+        return shares;
+    }
+
+    /** Closes the log; {@code whenClosed} runs on the lane, at once if the log is not open. */
+    public void close(Runnable whenClosed) {
+        SharedLog own = current.get();
+        if (own == null) {
+            whenClosed.run();
+        } else {
+            own.close(whenClosed);
+        }
+    }
+
+    /**
+     * Writes what the batch has changed.
+     *
+     * @return whether all publishers of the lane should be slowed down
+     */
+    public boolean commit() {
+        commits().logAll();
+        SharedLog own = current.get();
+        if (own == null || own.hasFailed()) {
+            return false;
+        }
+        own.commit(!commits().isEmpty());
+        tails.writePostponed();
+        if (shares == null) {
+            return own.isOverloaded();
+        }
+        shares.review();
+        return false;
+    }
+
+    public JournalFigures figures() {
+        SharedLog own = current.get();
+        return own == null ? JournalFigures.NONE : own.figures();
+    }
+
+    @Override
+    public void durable(long position) {
+        commits().durable(position);
+    }
+
+    @Override
+    public void failed(JournalFailedException cause) {
+        failure = cause.getMessage() + ": " + cause.getCause();
+        commits()
+                .fail(JetStreamError.STREAM_STORE_FAILED.with(
+                        "the store has failed and rejects every change until the server is restarted: "
+                                + cause.getCause()));
+        serverLog.fatal("JetStream: " + failure);
+    }
+
+    @Override
+    public void full(boolean full) {
+        if (full) {
+            serverLog.warn(
+                    "JetStream: the disk of the store is full: streams refuse messages until there is space again. Purge or"
+                            + " delete what is not needed, or make the disk larger (lane " + lane + ")");
+        } else {
+            serverLog.info(
+                    "JetStream: the disk of the store has space again, streams take messages (lane " + lane + ")");
+        }
+    }
+}

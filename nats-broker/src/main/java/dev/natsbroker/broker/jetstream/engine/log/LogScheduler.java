@@ -1,0 +1,97 @@
+package dev.natsbroker.broker.jetstream.engine.log;
+
+import dev.natsbroker.broker.lane.Lane;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Divides a replicated log among its streams. Entries are committed in their order, so that a stream waits for all that others have logged before
+ * it: while the log is shared, what does not fit into the next block waits in the backlog of its {@linkplain StreamQuantum stream}, and the backlogs
+ * take turns by bytes (deficit round robin). Owned by the lane, except where noted.
+ */
+public final class LogScheduler {
+    /** For one batch of the lane. Messages that are refused or only staged fill no block, and must not hold the lane either. */
+    private static final int STEP_BYTES = 512 << 10;
+
+    private final Lane lane;
+    private final LogWindow window;
+    private final BacklogSpace space;
+
+    /** The streams that have a backlog; it is the turn of the first. */
+    private final Deque<StreamQuantum> waiting = new ArrayDeque<>();
+
+    private final Runnable fillBlock = this::fillBlock;
+    private boolean isScheduled;
+    private volatile boolean isCongested;
+
+    public LogScheduler(Lane lane, LogWindow window, BacklogSpace space) {
+        this.lane = lane;
+        this.window = window;
+        this.space = space;
+    }
+
+    /** The share of one more stream. */
+    public StreamQuantum newShare() {
+        return new StreamQuantum(this, window, space);
+    }
+
+    /** Whether any stream may log now, without overtaking one that waits. */
+    boolean isOpen() {
+        return waiting.isEmpty() && (!window.isShared() || !window.isBlockFull());
+    }
+
+    /** A stream that has the log to itself may use all that can be uncommitted, which a long line needs. */
+    private boolean admitsBacklog() {
+        return !waiting.isEmpty() && !(window.isShared() ? window.isBlockFull() : window.isOverloaded());
+    }
+
+    /** A stream has got a backlog. */
+    void enqueue(StreamQuantum share) {
+        waiting.add(share);
+    }
+
+    /** Whether the publishers of busy streams have to pause. Thread-safe. */
+    boolean isCongested() {
+        return isCongested;
+    }
+
+    /** Called at the end of each batch, when the log has sent what it can. */
+    void review() {
+        boolean congested = window.isOverloaded() || space.isCrowded();
+        if (isCongested != congested) {
+            isCongested = congested;
+        }
+        if (!isScheduled && admitsBacklog()) {
+            isScheduled = true;
+            lane.executeNext(fillBlock);
+        }
+    }
+
+    private void fillBlock() {
+        isScheduled = false;
+        for (long left = STEP_BYTES; left > 0 && admitsBacklog(); ) {
+            left -= serveFirst();
+        }
+    }
+
+    /** Returns the size of the message that was delivered; 0 if the turn has passed to the next stream instead. */
+    private long serveFirst() {
+        StreamQuantum first = waiting.element();
+        if (first.endTurnIfUsed()) {
+            waiting.add(waiting.remove());
+            return 0;
+        }
+        long size = first.deliverFirst(lane);
+        if (!first.hasBacklog()) {
+            waiting.remove();
+        }
+        return size;
+    }
+
+    /** The log ends, and its streams have stopped: they refuse what still waits. */
+    public void close() {
+        while (!waiting.isEmpty()) {
+            serveFirst();
+        }
+    }
+}

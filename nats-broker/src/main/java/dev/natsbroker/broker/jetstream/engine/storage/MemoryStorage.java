@@ -1,0 +1,63 @@
+package dev.natsbroker.broker.jetstream.engine.storage;
+
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.store.ConsumerStore;
+import dev.natsbroker.broker.jetstream.store.DurableState;
+import dev.natsbroker.broker.jetstream.store.StreamStore;
+import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
+import dev.natsbroker.broker.runtime.ServerLog;
+
+/** A stream in memory: nothing of it outlives the server. */
+public final class MemoryStorage implements StreamStorage {
+
+    private final LaneResources lane;
+    private final StreamStore store;
+    private StreamDefinition definition;
+
+    public MemoryStorage(LaneResources lane, StreamStore store, StreamDefinition definition) {
+        this.lane = lane;
+        this.store = store;
+        this.definition = definition;
+    }
+
+    @Override
+    public LaneResources lane() {
+        return lane;
+    }
+
+    @Override
+    public StreamServices shared() {
+        return lane.shared();
+    }
+
+    @Override
+    public StreamStore store() {
+        return store;
+    }
+
+    @Override
+    public void begin(StreamConfig config) {}
+
+    @Override
+    public StreamDefinition definition() {
+        return definition;
+    }
+
+    @Override
+    public void save(StreamDefinition changed) {
+        definition = changed;
+    }
+
+    @Override
+    public ConsumerStore consumerStore(ConsumerDefinition consumer, DurableState state) {
+        return ConsumerStore.NONE;
+    }
+
+    @Override
+    public void tick(String account, ServerLog log) {}
+
+    @Override
+    public void delete() {
+        store.delete();
+    }
+}

@@ -1,0 +1,53 @@
+package dev.natsbroker.broker.jetstream.engine.storage;
+
+import dev.natsbroker.broker.jetstream.info.ClusterInfo;
+import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
+import dev.natsbroker.broker.jetstream.info.SequenceInfo;
+import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
+import dev.natsbroker.broker.jetstream.store.ConsumerState;
+import dev.natsbroker.broker.jetstream.store.ConsumerStore;
+import dev.natsbroker.broker.json.GoTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A consumer that does not run.
+ *
+ * @param definition what it is
+ * @param state how far it has come
+ * @param store where it logs its changes
+ */
+public record StoppedConsumer(ConsumerDefinition definition, ConsumerState state, ConsumerStore store) {
+    /** What a replica knows of it. Only the leader has pull requests, and counts what is left to deliver. Called on the stream's lane. */
+    public ConsumerInfo info(String stream, ClusterInfo servers, Instant now) {
+        ConsumerConfig config = definition.config();
+        Instant pauseUntil = config.pauseUntil();
+        long pauseNanos = pauseUntil == null || !pauseUntil.isAfter(now)
+                ? 0
+                : TimeUnit.NANOSECONDS.convert(Duration.between(now, pauseUntil));
+        return new ConsumerInfo(
+                stream,
+                definition.name(),
+                definition.created(),
+                config,
+                new SequenceInfo(state.deliveredConsumer(), state.deliveredStream(), timeOf(state.lastDeliveryNanos())),
+                new SequenceInfo(state.floorConsumer(), state.floorStream(), timeOf(state.lastAckNanos())),
+                state.pending().pendingCount(),
+                config.maxDeliver() == 1 ? 0 : state.pending().redeliveredCount(),
+                0,
+                0,
+                servers,
+                false,
+                pauseNanos > 0,
+                pauseNanos,
+                now,
+                List.of());
+    }
+
+    private static @Nullable Instant timeOf(long epochNanos) {
+        return epochNanos == 0 ? null : GoTime.ofEpochNanos(epochNanos);
+    }
+}

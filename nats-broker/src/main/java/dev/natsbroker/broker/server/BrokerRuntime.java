@@ -1,0 +1,249 @@
+package dev.natsbroker.broker.server;
+
+import dev.natsbroker.broker.account.Accounts;
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.OptionsDifference;
+import dev.natsbroker.broker.connection.Clients;
+import dev.natsbroker.broker.jetstream.peer.Topology;
+import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.MonitoringServer;
+import dev.natsbroker.broker.monitoring.SharedPages;
+import dev.natsbroker.broker.monitoring.pages.MonitoringPages;
+import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.MemoryWatch;
+import dev.natsbroker.broker.server.accounts.AccountService;
+import dev.natsbroker.broker.server.admin.MonitoringPort;
+import dev.natsbroker.broker.server.admin.SystemService;
+import dev.natsbroker.broker.server.auth.AuthService;
+import dev.natsbroker.broker.server.auth.LoginServices;
+import dev.natsbroker.broker.server.clients.ClientPort;
+import dev.natsbroker.broker.server.clients.ClientService;
+import dev.natsbroker.broker.server.clients.WebSocketPort;
+import dev.natsbroker.broker.server.cluster.ClusterService;
+import dev.natsbroker.broker.server.jetstream.JetStreamService;
+import dev.natsbroker.broker.server.service.ControlLane;
+import dev.natsbroker.broker.server.service.Environment;
+import dev.natsbroker.broker.server.service.ServerConfiguration;
+import dev.natsbroker.broker.server.service.ServerContext;
+import dev.natsbroker.broker.server.service.Service;
+import dev.natsbroker.broker.transport.BindFailedException;
+import dev.natsbroker.broker.transport.Network;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens the services of a broker, and takes them through its life: started, reloaded, in lame duck mode, stopped. These changes are rare and
+ * touch several services, so they are made one at a time under a lock.
+ */
+public final class BrokerRuntime {
+    private final ReentrantLock lifecycle = new ReentrantLock();
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final Services services = new Services();
+    private final LoginServices logins;
+    private final ServerConfiguration initial;
+    private final AuthService auth;
+    private final BrokerState state;
+    private final ServerContext server;
+    private volatile @Nullable ClusterService cluster;
+
+    /**
+     * Checks the options, and sets up what every broker has: event loops, accounts and authentication.
+     *
+     * @throws IllegalArgumentException if the options cannot be used
+     */
+    public BrokerRuntime(BrokerOptions given, Environment environment) {
+        this.logins = LoginServices.of(given, environment, this::clusterName);
+        this.initial = ConfigurationCheck.load(given, environment, logins);
+        BrokerOptions options = initial.options();
+        BrokerClock clock = environment.clock();
+        MemoryWatch memory = new MemoryWatch(clock);
+        Network network = environment.machine().network(options.engine(), clock, environment.random());
+        ControlLane control =
+                ControlLane.start(environment, network.contexts().get(0).publishingThreads(), memory);
+        Accounts accounts = services.add(
+                        new AccountService(options, environment, logins.serverId(), this::clusterName, control))
+                .accounts();
+        this.auth = new AuthService(initial, logins, environment, control, this::reloadAccounts);
+        Clients clients = new Clients(
+                ClientService.initialSettings(initial, logins.serverId()),
+                auth::admission,
+                accounts,
+                environment.log(),
+                clock,
+                environment.random(),
+                memory);
+        this.state = services.add(new BrokerState(
+                options, clock, logins.serverId(), clients, accounts, network.contexts(), memory, auth::accountToken));
+        this.server = new ServerContext(environment, state, network, control, memory);
+    }
+
+    /**
+     * Makes the checks of a start without opening a port or the store.
+     *
+     * @throws IllegalArgumentException if the options cannot be used
+     */
+    public static void check(BrokerOptions options, Environment environment) {
+        ConfigurationCheck.load(options, environment, null);
+    }
+
+    /**
+     * Opens and starts the services; nothing stays open if one fails.
+     *
+     * @param reloadOnRequest reads the configuration again for a request in the system account; null to reject such requests
+     * @throws IOException if the store cannot be used
+     * @throws BindFailedException if a port cannot be opened
+     */
+    public void start(@Nullable Runnable reloadOnRequest) throws IOException {
+        StartBanner banner = new StartBanner(state, server.log());
+        banner.printHead(server.network().transport());
+        lifecycle.lock();
+        try {
+            openServices(reloadOnRequest);
+            services.start();
+            state.markRunning(true);
+        } catch (IOException | RuntimeException e) {
+            release();
+            stopped.countDown();
+            throw e;
+        } finally {
+            lifecycle.unlock();
+        }
+        banner.printReady();
+    }
+
+    /**
+     * The order matters: no port is bound before the store is recovered, a reload serves a new account before it admits the account's users, and
+     * clients have their settings before a port accepts them.
+     */
+    private void openServices(@Nullable Runnable reloadOnRequest) throws IOException {
+        BrokerOptions options = state.options();
+        SharedPages pages = new SharedPages(MonitoringPages::new);
+        JetStreamService jetStream = null;
+        if (options.jetStream().enabled()) {
+            jetStream = services.add(JetStreamService.open(server, this::topology, auth::lookUp));
+            state.show(jetStream);
+        }
+        if (options.monitor().enabled()) {
+            state.show(services.add(MonitoringPort.open(server, pages)));
+        }
+        logins.connect(server);
+        SystemService system = services.add(new SystemService(server, pages, auth.administration(reloadOnRequest)));
+        services.add(auth);
+        ClientService clients = services.add(new ClientService(state, auth::admission));
+        WebSocketPort webSocket = null;
+        if (options.webSocket().enabled()) {
+            webSocket = services.add(WebSocketPort.open(server, initial.webSocketTls()));
+            state.show(webSocket);
+        }
+        state.show(services.add(ClientPort.open(server, initial.tls())));
+        if (options.hasOtherServers()) {
+            ClusterService others = services.add(new ClusterService(server, auth::admission, logins.worker(), clients));
+            others.watchLeafNodes(system.leafWatcher());
+            if (webSocket != null) {
+                others.acceptLeafNodesAt(webSocket.listener());
+            }
+            cluster = others;
+            state.show(others);
+        }
+        if (jetStream != null) {
+            services.add(jetStream.membership());
+        }
+    }
+
+    /** What the broker shows of itself. */
+    public BrokerView view() {
+        return state;
+    }
+
+    /** The server of the monitoring pages; null without one. */
+    public @Nullable MonitoringServer monitoring() {
+        return state.monitoring();
+    }
+
+    /** Applies what differs from the options in force; see {@link Service#prepareReload}. */
+    public void reload(BrokerOptions given) {
+        locked(() -> apply(given));
+        auth.lookUpAgain();
+    }
+
+    private void reloadAccounts() {
+        locked(() -> {
+            if (stopped.getCount() > 0) {
+                apply(state.options());
+            }
+        });
+    }
+
+    /** Files are read under the lock, too: a reload must not bring back what an earlier one has read. */
+    private void apply(BrokerOptions given) {
+        ServerConfiguration next = ConfigurationCheck.load(given, server.environment(), logins);
+        OptionsDifference difference = OptionsDifference.between(state.options(), next.options());
+        difference.requireReloadable();
+        services.reload(next);
+        difference.reloaded().forEach(change -> server.log().info("Reloaded: " + change));
+    }
+
+    /** Begins a graceful shutdown, unless one has begun. */
+    public void enterLameDuckMode() {
+        locked(() -> {
+            if (state.isRunning() && !state.isLameDuck()) {
+                state.markLameDuck();
+                server.log().info("Entering lame duck mode, stop accepting new clients");
+                services.enterLameDuckMode();
+                new LameDuck(state, server.log(), this::stop).start();
+            }
+        });
+    }
+
+    /** Stops at once, unless the broker has stopped. */
+    public void stop() {
+        locked(() -> {
+            if (stopped.getCount() > 0) {
+                state.markRunning(false);
+                server.log().info("Initiating Shutdown...");
+                release();
+                server.log().info("Server Exiting.."); // before the process may end
+                stopped.countDown();
+            }
+        });
+    }
+
+    /** Waits until the broker has stopped, without a limit for null; returns whether it has. */
+    public boolean awaitStopped(@Nullable Duration timeout) throws InterruptedException {
+        if (timeout == null) {
+            stopped.await();
+            return true;
+        }
+        return stopped.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void release() {
+        services.stop();
+        auth.stopWorkers();
+        server.control().lane().close();
+        server.network().close();
+    }
+
+    private void locked(Runnable change) {
+        lifecycle.lock();
+        try {
+            change.run();
+        } finally {
+            lifecycle.unlock();
+        }
+    }
+
+    private Topology topology() {
+        ClusterService others = cluster;
+        return others == null ? ClusterService.topologyOf(state.options()) : others.topology();
+    }
+
+    private @Nullable String clusterName() {
+        ClusterService others = cluster;
+        return others == null ? null : others.clusterName();
+    }
+}

@@ -1,0 +1,213 @@
+package dev.natsbroker.broker.server;
+
+import dev.natsbroker.broker.account.Accounts;
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.connection.Clients;
+import dev.natsbroker.broker.link.LoopContext;
+import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.JetStreamView;
+import dev.natsbroker.broker.monitoring.MonitoringServer;
+import dev.natsbroker.broker.monitoring.ServersView;
+import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.CompatibleVersion;
+import dev.natsbroker.broker.runtime.MemoryWatch;
+import dev.natsbroker.broker.runtime.Moment;
+import dev.natsbroker.broker.server.admin.MonitoringPort;
+import dev.natsbroker.broker.server.clients.ClientPort;
+import dev.natsbroker.broker.server.clients.WebSocketPort;
+import dev.natsbroker.broker.server.service.ServerConfiguration;
+import dev.natsbroker.broker.server.service.Service;
+import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** What a broker shows of itself to its services, to monitoring and to the application. {@link BrokerRuntime} writes; any thread may read. */
+final class BrokerState implements BrokerView, Service {
+    private final BrokerClock clock;
+    private final String serverId;
+    private final Clients clients;
+    private final Accounts accounts;
+    private final List<LoopContext> loops;
+    private final MemoryWatch memory;
+    private final UnaryOperator<String> accountTokens;
+    private final Moment startedAt;
+    private volatile BrokerOptions options;
+    private volatile Moment optionsLoadedAt;
+    private volatile @Nullable InetSocketAddress clientAddress;
+    private volatile @Nullable InetSocketAddress webSocketAddress;
+    private volatile @Nullable MonitoringServer monitoring;
+    private volatile @Nullable JetStreamView jetStream;
+    private volatile @Nullable ServersView servers;
+    private volatile boolean running;
+    private volatile boolean lameDuck;
+
+    BrokerState(
+            BrokerOptions options,
+            BrokerClock clock,
+            String serverId,
+            Clients clients,
+            Accounts accounts,
+            List<LoopContext> loops,
+            MemoryWatch memory,
+            UnaryOperator<String> accountTokens) {
+        this.options = options;
+        this.clock = clock;
+        this.serverId = serverId;
+        this.clients = clients;
+        this.accounts = accounts;
+        this.loops = loops;
+        this.memory = memory;
+        this.accountTokens = accountTokens;
+        this.startedAt = Moment.now(clock);
+        this.optionsLoadedAt = startedAt;
+    }
+
+    void show(ClientPort port) {
+        clientAddress = port.listener().address();
+    }
+
+    void show(WebSocketPort port) {
+        webSocketAddress = port.listener().address();
+    }
+
+    void show(MonitoringPort port) {
+        monitoring = port.http();
+    }
+
+    void show(JetStreamView opened) {
+        jetStream = opened;
+    }
+
+    void show(ServersView opened) {
+        servers = opened;
+    }
+
+    void markRunning(boolean isRunning) {
+        running = isRunning;
+    }
+
+    void markLameDuck() {
+        lameDuck = true;
+    }
+
+    @Nullable
+    MonitoringServer monitoring() {
+        return monitoring;
+    }
+
+    @Override
+    public Runnable prepareReload(ServerConfiguration next) {
+        return () -> {
+            options = next.options();
+            optionsLoadedAt = Moment.now(clock);
+        };
+    }
+
+    @Override
+    public String compatibleVersion() {
+        return CompatibleVersion.TEXT;
+    }
+
+    @Override
+    public String productVersion() {
+        return ProductVersion.text();
+    }
+
+    @Override
+    public String serverId() {
+        return serverId;
+    }
+
+    @Override
+    public String serverName() {
+        return Objects.requireNonNullElse(options.identity().serverName(), serverId);
+    }
+
+    @Override
+    public BrokerOptions options() {
+        return options;
+    }
+
+    @Override
+    public Instant optionsLoadedAt() {
+        return optionsLoadedAt.dateAt(Moment.now(clock));
+    }
+
+    @Override
+    public Instant startedAt() {
+        return startedAt.dateAt(Moment.now(clock));
+    }
+
+    @Override
+    public Instant now() {
+        return clock.now();
+    }
+
+    @Override
+    public InetSocketAddress clientAddress() {
+        InetSocketAddress bound = clientAddress;
+        if (bound == null) {
+            throw new IllegalStateException("The broker does not listen yet");
+        }
+        return bound;
+    }
+
+    @Override
+    public @Nullable InetSocketAddress webSocketAddress() {
+        return webSocketAddress;
+    }
+
+    @Override
+    public @Nullable InetSocketAddress monitorAddress() {
+        MonitoringServer http = monitoring;
+        return http == null ? null : http.address();
+    }
+
+    @Override
+    public Clients clients() {
+        return clients;
+    }
+
+    @Override
+    public Accounts accounts() {
+        return accounts;
+    }
+
+    @Override
+    public String accountToken(String account) {
+        return accountTokens.apply(account);
+    }
+
+    @Override
+    public List<LoopContext> loops() {
+        return loops;
+    }
+
+    @Override
+    public @Nullable JetStreamView jetStream() {
+        return jetStream;
+    }
+
+    @Override
+    public @Nullable ServersView servers() {
+        return servers;
+    }
+
+    @Override
+    public @Nullable String memoryTrouble() {
+        return memory.problem();
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+
+    @Override
+    public boolean isLameDuck() {
+        return lameDuck;
+    }
+}

@@ -1,0 +1,85 @@
+package dev.natsbroker.broker.server;
+
+import dev.natsbroker.broker.auth.Authenticator;
+import dev.natsbroker.broker.auth.ConfiguredAuthenticator;
+import dev.natsbroker.broker.auth.ConnectionAdmission;
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.CalloutOptions;
+import dev.natsbroker.broker.config.TlsOptions;
+import dev.natsbroker.broker.jwt.AccountResolver;
+import dev.natsbroker.broker.jwt.CalloutAuthenticator;
+import dev.natsbroker.broker.jwt.CalloutServer;
+import dev.natsbroker.broker.jwt.OperatorMode;
+import dev.natsbroker.broker.jwt.PortUserAuthenticator;
+import dev.natsbroker.broker.jwt.TokenAuthenticator;
+import dev.natsbroker.broker.jwt.VerifiedTokens;
+import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.server.accounts.AccountService;
+import dev.natsbroker.broker.server.auth.LoginServices;
+import dev.natsbroker.broker.server.service.Environment;
+import dev.natsbroker.broker.server.service.ServerConfiguration;
+import dev.natsbroker.broker.transport.EventLoops;
+import dev.natsbroker.broker.transport.TlsSetup;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Checks options and loads what they name, without changing anything. A start, a reload and a configuration test all reject the same. */
+final class ConfigurationCheck {
+
+    private ConfigurationCheck() {}
+
+    /**
+     * The configuration that the options describe.
+     *
+     * @param logins the state that logins keep across reloads; null for a mere test
+     * @throws IllegalArgumentException if the options contradict each other or name something that cannot be used
+     */
+    static ServerConfiguration load(BrokerOptions given, Environment environment, @Nullable LoginServices logins) {
+        BrokerClock clock = environment.clock();
+        ServerLog log = environment.log();
+        Executor slowLogins = logins == null ? Runnable::run : logins.worker();
+        CalloutServer callouts = logins == null ? null : logins.callouts();
+        AccountResolver resolver = logins == null ? null : logins.resolver();
+        VerifiedTokens tokens = logins == null ? new VerifiedTokens() : logins.tokens();
+        OperatorMode operator = given.authorization().operator().isEnabled()
+                ? OperatorMode.of(given, clock.now().getEpochSecond(), log, environment.disk(), tokens, resolver)
+                : null;
+        BrokerOptions options = operator == null ? given : operator.options();
+        options.validate();
+        if (logins == null) { // a start has loaded these files already
+            LoginServices.resolverClient(options.authorization().operator(), clock);
+        }
+        EventLoops.requireAvailable(options.engine().transport());
+        AccountService.requireUsable(options, environment.random());
+        TokenAuthenticator byJwt =
+                operator == null ? null : new TokenAuthenticator(operator, clock, callouts, resolver, slowLogins);
+        TlsOptions tls = options.tls();
+        TlsOptions webSocketTls =
+                options.webSocket().enabled() ? options.webSocket().tls() : null;
+        return new ServerConfiguration(
+                options,
+                new ConnectionAdmission(
+                        options,
+                        users -> byJwt == null
+                                ? withCallout(users, options, callouts)
+                                : withOperator(users, byJwt, clock),
+                        slowLogins),
+                byJwt,
+                tls == null ? null : new TlsSetup(tls, options.allowNonTls(), clock, log),
+                webSocketTls == null ? null : TlsSetup.withoutInfo(webSocketTls, clock, log));
+    }
+
+    private static Authenticator withOperator(
+            ConfiguredAuthenticator users, TokenAuthenticator byJwt, BrokerClock clock) {
+        return users.hasOwnUsers() ? new PortUserAuthenticator(users, byJwt.mode(), clock) : byJwt;
+    }
+
+    private static Authenticator withCallout(
+            ConfiguredAuthenticator users, BrokerOptions options, @Nullable CalloutServer server) {
+        CalloutOptions callout = options.authorization().callout();
+        return callout == null || server == null || users.hasOwnUsers()
+                ? users
+                : new CalloutAuthenticator(users, options, callout, server);
+    }
+}

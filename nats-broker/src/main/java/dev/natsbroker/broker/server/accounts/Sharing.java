@@ -1,0 +1,205 @@
+package dev.natsbroker.broker.server.accounts;
+
+import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.account.Accounts;
+import dev.natsbroker.broker.account.ImportedStreams;
+import dev.natsbroker.broker.account.StreamImport;
+import dev.natsbroker.broker.cluster.Hashes;
+import dev.natsbroker.broker.config.AccountOptions;
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.ExportLookup;
+import dev.natsbroker.broker.config.ExportOptions;
+import dev.natsbroker.broker.config.ImportOptions;
+import dev.natsbroker.broker.config.LatencyOptions;
+import dev.natsbroker.broker.config.ServiceResponse;
+import dev.natsbroker.broker.config.SharedKind;
+import dev.natsbroker.broker.jetstream.model.Nuid;
+import dev.natsbroker.broker.lane.Lane;
+import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.routing.RequestInfo;
+import dev.natsbroker.broker.routing.Router;
+import dev.natsbroker.broker.routing.ServiceImport;
+import dev.natsbroker.broker.routing.ServiceLatency;
+import dev.natsbroker.broker.routing.ServiceResponses;
+import dev.natsbroker.broker.routing.SharedLatency;
+import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.server.service.ControlLane;
+import dev.natsbroker.broker.subject.SubjectPairing;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Connects the accounts as their imports and exports say. Used by one thread at a time. */
+final class Sharing {
+    private static final byte[] SID = {'i'};
+    private static final String JETSTREAM_API = "$JS.API.>";
+
+    /** What one account imports now. */
+    private record Installed(List<ImportOptions> imports, List<ExportOptions> exports, List<Subscription> services) {}
+
+    private final Accounts accounts;
+    private final BrokerClock clock;
+    private final RandomGenerator random;
+    private final String serverName;
+    private final Supplier<@Nullable String> clusterName;
+    private final ControlLane control;
+    private final RequestInfo responders;
+    private final @Nullable SharedLatency sharedLatency;
+    private final Map<Account, Installed> installed = new HashMap<>();
+    private final Map<Account, Subscription> jetStreamOfOthers = new HashMap<>();
+    private final Map<Account, ServiceResponses> responses = new HashMap<>();
+
+    /** @param clusterName the name of the server's cluster; null if it stands alone */
+    Sharing(
+            Accounts accounts,
+            BrokerClock clock,
+            RandomGenerator random,
+            String serverId,
+            String serverName,
+            Supplier<@Nullable String> clusterName,
+            ControlLane control) {
+        this.control = control;
+        this.accounts = accounts;
+        this.clock = clock;
+        this.random = random;
+        this.serverName = serverName;
+        this.clusterName = clusterName;
+        this.responders = new RequestInfo(serverName, clusterName, true);
+        Account system = accounts.systemAccount();
+        this.sharedLatency = system == null
+                ? null
+                : new SharedLatency(
+                        system, Hashes.shortName(serverId, SharedLatency.NAME_LENGTH), responders, clock, this::watch);
+    }
+
+    /** Takes over valid options. Clients stay connected, and imports that have not changed go on without a gap. */
+    void apply(BrokerOptions options) {
+        Map<String, AccountOptions> byName = options.accounts();
+        installed.keySet().stream()
+                .filter(account -> !byName.containsKey(account.name()))
+                .toList()
+                .forEach(gone -> install(gone, AccountOptions.of(gone.name()), byName));
+        byName.values().forEach(account -> install(accounts.require(account.name()), account, byName));
+        if (sharedLatency != null) {
+            byName.values()
+                    .forEach(account -> sharedLatency.configure(
+                            accounts.require(account.name()),
+                            account.exports().stream().anyMatch(export -> export.latency() != null)));
+        }
+        shareJetStreamOfOthers(options);
+    }
+
+    /**
+     * On a server without JetStream, requests to it go to the servers of the cluster that have it. These listen in the system account, if they
+     * are nats-servers.
+     */
+    private void shareJetStreamOfOthers(BrokerOptions options) {
+        Account system = accounts.systemAccount();
+        boolean isAlone = !options.cluster().enabled() && !options.gateway().enabled();
+        if (system == null || isAlone || options.jetStream().enabled()) {
+            return;
+        }
+        jetStreamOfOthers.keySet().retainAll(accounts.all());
+        for (Account account : accounts.all()) {
+            if (!account.isSystem()) {
+                jetStreamOfOthers.computeIfAbsent(account, importer -> {
+                    ImportOptions api = new ImportOptions(
+                            SharedKind.SERVICE, system.name(), JETSTREAM_API, null, null, true, false);
+                    Subscription service = service(
+                            importer,
+                            system,
+                            api,
+                            ExportOptions.service(JETSTREAM_API),
+                            SubjectPairing.of(JETSTREAM_API, JETSTREAM_API));
+                    importer.interest().add(service);
+                    return service;
+                });
+            }
+        }
+    }
+
+    private void install(Account account, AccountOptions options, Map<String, AccountOptions> byName) {
+        List<ExportOptions> exports = options.imports().stream()
+                .map(imported -> exportOf(imported, byName))
+                .toList();
+        Installed before = installed.get(account);
+        if (before == null && options.imports().isEmpty()
+                || before != null
+                        && before.imports().equals(options.imports())
+                        && before.exports().equals(exports)) {
+            return;
+        }
+        List<StreamImport> streams = new ArrayList<>();
+        List<Subscription> services = new ArrayList<>();
+        for (int i = 0; i < exports.size(); i++) {
+            ImportOptions imported = options.imports().get(i);
+            Account exporter = accounts.require(imported.account());
+            SubjectPairing subjects = SubjectPairing.of(imported.subject(), imported.localSubject());
+            if (imported.kind() == SharedKind.STREAM) {
+                streams.add(new StreamImport(exporter, subjects, account.name(), imported.allowTrace()));
+            } else if (exporter != account || !imported.subject().equals(imported.localSubject())) {
+                services.add(service(account, exporter, imported, exports.get(i), subjects.reversed()));
+            }
+        }
+        services.forEach(account.interest()::add);
+        account.interest().importStreams(streams.isEmpty() ? null : new ImportedStreams(streams));
+        if (before != null) {
+            before.services().forEach(account.interest()::remove);
+        }
+        if (options.imports().isEmpty()) {
+            installed.remove(account);
+        } else {
+            installed.put(account, new Installed(options.imports(), exports, services));
+        }
+    }
+
+    private Subscription service(
+            Account importer, Account exporter, ImportOptions imported, ExportOptions export, SubjectPairing subjects) {
+        ServiceImport service = new ServiceImport(
+                importer,
+                exporter,
+                subjects,
+                responses.computeIfAbsent(exporter, key -> new ServiceResponses(key, clock, random, this::watch)),
+                new ServiceResponses.Terms(
+                        export.response() == ServiceResponse.SINGLETON,
+                        export.responseThreshold().toNanos(),
+                        export.allowTrace()),
+                new RequestInfo(serverName, clusterName, imported.share()),
+                latencyOf(exporter, export.latency()));
+        return new Subscription(service, subjects.fromPattern(), null, SID);
+    }
+
+    private @Nullable ServiceLatency latencyOf(Account exporter, @Nullable LatencyOptions latency) {
+        return latency == null
+                ? null
+                : new ServiceLatency(
+                        exporter,
+                        latency.subject(),
+                        latency.samplingPercent(),
+                        responders,
+                        sharedLatency,
+                        clock,
+                        random,
+                        new Nuid(random)::next);
+    }
+
+    private void watch(long dueNanos, Consumer<Router> task) {
+        Lane lane = control.lane();
+        lane.execute(() -> lane.timers()
+                .after(
+                        Math.max(0, dueNanos - clock.nanoTime()),
+                        () -> task.accept(control.publishers().router())));
+    }
+
+    /** The export that allows an import; there is one, because the options are valid. */
+    private static ExportOptions exportOf(ImportOptions imported, Map<String, AccountOptions> byName) {
+        AccountOptions exporter = byName.get(imported.account());
+        ExportOptions export = exporter == null ? null : ExportLookup.find(exporter.exports(), imported);
+        return export == null ? ExportOptions.service(imported.subject()) : export;
+    }
+}

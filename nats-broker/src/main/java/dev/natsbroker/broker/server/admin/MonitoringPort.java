@@ -1,0 +1,19 @@
+package dev.natsbroker.broker.server.admin;
+
+import dev.natsbroker.broker.monitoring.MonitoringServer;
+import dev.natsbroker.broker.monitoring.SharedPages;
+import dev.natsbroker.broker.server.service.ServerContext;
+import dev.natsbroker.broker.server.service.Service;
+
+/** The HTTP port of the monitoring pages. It serves from its opening on, so that health checks get an answer during the start. */
+public record MonitoringPort(MonitoringServer http) implements Service {
+
+    public static MonitoringPort open(ServerContext server, SharedPages pages) {
+        return new MonitoringPort(MonitoringServer.start(server.view(), server.log(), pages));
+    }
+
+    @Override
+    public void close() {
+        http.close();
+    }
+}

@@ -1,0 +1,68 @@
+package dev.natsbroker.broker.server.admin;
+
+import dev.natsbroker.broker.cluster.leaf.LeafWatcher;
+import dev.natsbroker.broker.jetstream.model.Nuid;
+import dev.natsbroker.broker.monitoring.SharedPages;
+import dev.natsbroker.broker.server.service.ControlLane;
+import dev.natsbroker.broker.server.service.Environment;
+import dev.natsbroker.broker.server.service.ServerConfiguration;
+import dev.natsbroker.broker.server.service.ServerContext;
+import dev.natsbroker.broker.server.service.Service;
+import dev.natsbroker.broker.system.Administration;
+import dev.natsbroker.broker.system.SystemServices;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** The services and events of the system account, with the thread that builds their large responses. */
+public final class SystemService implements Service {
+    private final ExecutorService worker;
+    private final SystemServices services;
+
+    /** @param administration what requests can change */
+    public SystemService(ServerContext server, SharedPages pages, Administration administration) {
+        Environment environment = server.environment();
+        ControlLane control = server.control();
+        this.worker = environment.machine().occasionalThread("nats-system");
+        this.services = new SystemServices(
+                server.view(),
+                new SystemServices.Ways(
+                        control.lane(), control.intake("A request to the server"), control.publishers()::of, worker),
+                server.log(),
+                () -> pages.pagesOf(server.view(), server.log()),
+                new Nuid(environment.random())::next,
+                environment.machine().process(),
+                administration);
+        services.start();
+    }
+
+    /** Publishes the events of leaf nodes that connect and disconnect. */
+    public LeafWatcher leafWatcher() {
+        return services.leafWatcher();
+    }
+
+    @Override
+    public Runnable prepareReload(ServerConfiguration next) {
+        return services::serveAccounts;
+    }
+
+    @Override
+    public void enterLameDuckMode() {
+        services.leaving("LAMEDUCK");
+    }
+
+    @Override
+    public void stop() {
+        services.leaving("SHUTDOWN");
+    }
+
+    /** Before the control lane ends, which the worker may be waiting for. */
+    @Override
+    public void close() {
+        worker.shutdownNow();
+        try {
+            worker.awaitTermination(1, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package dev.natsbroker.broker.server.auth;
+
+import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.runtime.Timers;
+import dev.natsbroker.broker.server.service.ControlLane;
+import dev.natsbroker.broker.server.service.Environment;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Has the accounts of operator mode read again when time changes what they share. The timer is owned by the control lane. */
+final class AccountRenewal {
+    private static final int RETRY_SECONDS = 10;
+
+    private final ControlLane control;
+    private final BrokerClock clock;
+    private final ServerLog log;
+    private final Runnable renew;
+    private final ExecutorService worker;
+    private Timers.@Nullable Timer timer;
+
+    /** @param renew reads the accounts again; takes too long for the lane */
+    AccountRenewal(Environment environment, ControlLane control, Runnable renew) {
+        this.control = control;
+        this.worker = environment.machine().occasionalThread("nats-accounts");
+        this.clock = environment.clock();
+        this.log = environment.log();
+        this.renew = renew;
+    }
+
+    /** Runs what takes too long for the lane. */
+    Executor worker() {
+        return worker;
+    }
+
+    /** Waits for this time and for no other, in seconds since 1970; 0 for never. */
+    void expectAt(long seconds) {
+        control.lane().execute(() -> {
+            control.lane().timers().cancel(timer);
+            timer = null;
+            if (seconds != 0) {
+                waitFor(seconds);
+            }
+        });
+    }
+
+    private void waitFor(long seconds) {
+        timer = control.lane().timers().towards(TimeUnit.SECONDS.toNanos(seconds), () -> {
+            if (clock.now().getEpochSecond() < seconds) {
+                waitFor(seconds);
+            } else {
+                worker.execute(this::renewOrRetry);
+            }
+        });
+    }
+
+    private void renewOrRetry() {
+        try {
+            renew.run();
+        } catch (IllegalArgumentException e) {
+            log.warn("Imports whose activation has expired stay until the server can read its accounts again: "
+                    + e.getMessage());
+            expectAt(clock.now().getEpochSecond() + RETRY_SECONDS);
+        }
+    }
+
+    void close() {
+        worker.shutdownNow();
+    }
+}

@@ -1,0 +1,99 @@
+package dev.natsbroker.broker.server.auth;
+
+import dev.natsbroker.broker.auth.ConnectionAdmission;
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.jwt.AccountResolver;
+import dev.natsbroker.broker.jwt.OperatorMode;
+import dev.natsbroker.broker.jwt.TokenAuthenticator;
+import dev.natsbroker.broker.server.service.ControlLane;
+import dev.natsbroker.broker.server.service.Environment;
+import dev.natsbroker.broker.server.service.ServerConfiguration;
+import dev.natsbroker.broker.server.service.Service;
+import dev.natsbroker.broker.system.Administration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Holds the rules that authenticate connections, and has the accounts of operator mode reloaded when they change. Thread-safe to read. */
+public final class AuthService implements Service {
+    private final LoginServices logins;
+    private final Disk disk;
+    private final Runnable reloadAccounts;
+    private final AccountRenewal renewal;
+    private volatile ServerConfiguration inForce;
+
+    /** @param reloadAccounts reloads the options in force, and with them the JWTs of the accounts */
+    public AuthService(
+            ServerConfiguration initial,
+            LoginServices logins,
+            Environment environment,
+            ControlLane control,
+            Runnable reloadAccounts) {
+        this.inForce = initial;
+        this.logins = logins;
+        this.disk = environment.disk();
+        this.reloadAccounts = reloadAccounts;
+        this.renewal = new AccountRenewal(environment, control, reloadAccounts);
+        AccountResolver resolver = logins.resolver();
+        if (resolver != null) {
+            resolver.connect(renewal.worker(), reloadAccounts, () -> Objects.requireNonNull(inForce.operator()));
+        }
+    }
+
+    /** The rules in force. */
+    public ConnectionAdmission admission() {
+        return inForce.admission();
+    }
+
+    /** The JWT of an account; empty outside of operator mode. */
+    public String accountToken(String account) {
+        return operatorMode().map(mode -> mode.tokenOf(account)).orElse("");
+    }
+
+    /** Has the resolver look up an account that this server does not know. */
+    public void lookUp(String account) {
+        Optional.ofNullable(logins.resolver()).ifPresent(resolver -> resolver.find(account));
+    }
+
+    /** Has the resolver fetch the known accounts again. */
+    public void lookUpAgain() {
+        Optional.ofNullable(logins.resolver())
+                .ifPresent(resolver -> operatorMode().ifPresent(resolver::findAgain));
+    }
+
+    /** What requests in the system account can change; {@code reload} is null if they cannot reload the configuration. */
+    public Administration administration(@Nullable Runnable reload) {
+        return new Administration(
+                reload,
+                logins.registry(() -> inForce.options().authorization().operator(), disk, reloadAccounts),
+                () -> operatorMode().map(OperatorMode::trusted).orElse(List.of()));
+    }
+
+    private Optional<OperatorMode> operatorMode() {
+        return Optional.ofNullable(inForce.operator()).map(TokenAuthenticator::mode);
+    }
+
+    @Override
+    public void start() {
+        scheduleRenewal();
+    }
+
+    @Override
+    public Runnable prepareReload(ServerConfiguration next) {
+        return () -> {
+            inForce = next;
+            scheduleRenewal();
+        };
+    }
+
+    private void scheduleRenewal() {
+        renewal.expectAt(operatorMode().map(OperatorMode::changesAt).orElse(0L));
+    }
+
+    /** Its threads exist before the other services open, and so have to end even if one of those fails. */
+    public void stopWorkers() {
+        logins.worker().shutdownNow();
+        renewal.close();
+    }
+}

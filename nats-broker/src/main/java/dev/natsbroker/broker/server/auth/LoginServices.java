@@ -1,0 +1,142 @@
+package dev.natsbroker.broker.server.auth;
+
+import dev.natsbroker.broker.auth.CurveKey;
+import dev.natsbroker.broker.auth.NKey;
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.OperatorOptions;
+import dev.natsbroker.broker.config.ResolverLimits;
+import dev.natsbroker.broker.config.ResolverOptions;
+import dev.natsbroker.broker.config.TlsOptions;
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.jwt.AccountRegistry;
+import dev.natsbroker.broker.jwt.AccountResolver;
+import dev.natsbroker.broker.jwt.CalloutQueue;
+import dev.natsbroker.broker.jwt.CalloutServer;
+import dev.natsbroker.broker.jwt.ResolvedAccounts;
+import dev.natsbroker.broker.jwt.StoredAccounts;
+import dev.natsbroker.broker.jwt.VerifiedTokens;
+import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.CompatibleVersion;
+import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.server.service.Environment;
+import dev.natsbroker.broker.server.service.ServerContext;
+import dev.natsbroker.broker.transport.TlsDialer;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What logins need beside the options, for the life of a server.
+ *
+ * @param serverId the server's public key
+ * @param worker runs slow checks of passwords and signatures
+ * @param requests the way to services that clients offer
+ * @param callouts what the server needs to ask them about clients; null if it never does
+ * @param tokens reads tokens
+ * @param resolver looks up accounts that the server does not know; null if nobody does
+ */
+public record LoginServices(
+        String serverId,
+        ExecutorService worker,
+        ServerRequests requests,
+        @Nullable CalloutServer callouts,
+        VerifiedTokens tokens,
+        @Nullable AccountResolver resolver) {
+    /** @param cluster the name of the server's cluster; null if it stands alone */
+    public static LoginServices of(BrokerOptions given, Environment environment, Supplier<@Nullable String> cluster) {
+        BrokerClock clock = environment.clock();
+        RandomGenerator random = environment.random();
+        ExecutorService worker = environment.machine().thread("nats-auth");
+        ServerRequests requests = new ServerRequests(random);
+        if (given.authorization().callout() == null
+                && !given.authorization().operator().isEnabled()) {
+            // Only a server that signs something needs a whole key, which takes a while to make.
+            return new LoginServices(
+                    NKey.randomPublicKey(NKey.Type.SERVER, random), worker, requests, null, new VerifiedTokens(), null);
+        }
+        NKey key = NKey.generate(NKey.Type.SERVER, random);
+        return new LoginServices(
+                key.publicKey(),
+                worker,
+                requests,
+                new CalloutServer(
+                        key,
+                        CurveKey.generate(random),
+                        Objects.requireNonNullElse(given.identity().serverName(), key.publicKey()),
+                        CompatibleVersion.TEXT,
+                        cluster,
+                        requests,
+                        clock,
+                        random,
+                        worker,
+                        new CalloutQueue(clock, worker)),
+                new VerifiedTokens(),
+                resolver(given, requests, clock, environment.log()));
+    }
+
+    private static @Nullable AccountResolver resolver(
+            BrokerOptions given, ServerRequests requests, BrokerClock clock, ServerLog log) {
+        OperatorOptions operator = given.authorization().operator();
+        URI url = operator.accountUrl();
+        if (url != null) {
+            return AccountResolver.atUrl(url, resolverClient(operator, clock), timeout(given), log);
+        }
+        ResolverLimits limits = operator.resolverLimits();
+        Duration timeout = limits.timeout().isZero() ? timeout(given) : limits.timeout();
+        if (operator.asksServers()) {
+            return AccountResolver.asCache(requests, timeout, limits, clock, log);
+        }
+        if (!operator.isEnabled()) {
+            return null;
+        }
+        return operator.resolver() == null
+                ? AccountResolver.inMemory(log)
+                : AccountResolver.amongServers(requests, timeout, log);
+    }
+
+    /** @throws IllegalArgumentException if the files of {@code resolver_tls} cannot be used */
+    public static HttpClient.Builder resolverClient(OperatorOptions operator, BrokerClock clock) {
+        TlsOptions tls = operator.resolverTls();
+        return tls == null ? HttpClient.newBuilder() : new TlsDialer(tls, clock).httpClient();
+    }
+
+    /** Lets auth callouts and resolvers send their requests. */
+    public void connect(ServerContext server) {
+        requests.connect(server.view().accounts(), server.control(), timeout(server.options()));
+    }
+
+    /**
+     * The accounts that requests may change; null without operators.
+     *
+     * @param renew reads them again
+     */
+    @Nullable
+    AccountRegistry registry(Supplier<OperatorOptions> inForce, Disk disk, Runnable renew) {
+        OperatorOptions operator = inForce.get();
+        ResolverOptions folder = operator.resolver();
+        if (folder == null || operator.accountUrl() != null || operator.asksServers()) {
+            return resolver == null ? null : new ResolvedAccounts(resolver, operator.asksServers());
+        }
+        StoredAccounts kept = new StoredAccounts(
+                disk,
+                folder,
+                operator.resolverLimits().accounts(),
+                () -> inForce.get().accounts(),
+                renew);
+        if (resolver != null) {
+            resolver.keepIn(kept);
+        }
+        return kept;
+    }
+
+    /** How long others may take to decide: a little less than the clients' time, so that they learn that they were turned away. */
+    private static Duration timeout(BrokerOptions options) {
+        // The arithmetic of Duration would initialise BigDecimal, which costs a start 10 ms.
+        return Duration.ofMillis(options.authTimeout().toMillis() * 9 / 10);
+    }
+}

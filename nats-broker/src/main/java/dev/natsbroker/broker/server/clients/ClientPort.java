@@ -1,0 +1,41 @@
+package dev.natsbroker.broker.server.clients;
+
+import dev.natsbroker.broker.config.ListenOptions;
+import dev.natsbroker.broker.server.service.ServerConfiguration;
+import dev.natsbroker.broker.server.service.ServerContext;
+import dev.natsbroker.broker.server.service.Service;
+import dev.natsbroker.broker.transport.ClientListener;
+import dev.natsbroker.broker.transport.TlsSetup;
+import org.jspecify.annotations.Nullable;
+
+/** The TCP port for clients. */
+public record ClientPort(ClientListener listener) implements Service {
+
+    /** @param tls null for plain text */
+    public static ClientPort open(ServerContext server, @Nullable TlsSetup tls) {
+        ListenOptions listen = server.options().listen();
+        return new ClientPort(ClientListener.bind(
+                listen.host(),
+                Math.max(0, listen.port()),
+                server.network(),
+                server.view().clients(),
+                tls,
+                listen.proxyProtocol(),
+                server.environment().interceptors().channels()));
+    }
+
+    @Override
+    public void start() {
+        listener.accept();
+    }
+
+    @Override
+    public Runnable prepareReload(ServerConfiguration next) {
+        return () -> listener.useTls(next.tls());
+    }
+
+    @Override
+    public void stopAccepting() {
+        listener.close();
+    }
+}

@@ -1,0 +1,68 @@
+package dev.natsbroker.broker.server.clients;
+
+import dev.natsbroker.broker.auth.LoginRequirements;
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.LimitOptions;
+import dev.natsbroker.broker.config.TimingOptions;
+import dev.natsbroker.broker.config.TlsOptions;
+import dev.natsbroker.broker.config.WriteTimeoutPolicy;
+import dev.natsbroker.broker.connection.ClientSettings;
+import dev.natsbroker.broker.link.LinkLimits;
+import dev.natsbroker.broker.protocol.ServerInfo;
+import dev.natsbroker.broker.runtime.CompatibleVersion;
+import java.util.List;
+
+/** Turns options into what the client connections work with. */
+final class Settings {
+    private Settings() {}
+
+    static ClientSettings of(BrokerOptions options, ServerInfo info) {
+        LimitOptions limits = options.limits();
+        TimingOptions timing = options.timing();
+        return new ClientSettings(
+                limits.maxConnections(),
+                limits.maxControlLineBytes(),
+                limits.maxPayloadBytes(),
+                new LinkLimits(
+                        limits.maxPendingBytes(),
+                        timing.writeDeadline().toNanos(),
+                        timing.writeTimeout() != WriteTimeoutPolicy.RETRY,
+                        !limits.noFastProducerStall()),
+                limits.maxSubscriptions(),
+                limits.maxSubjectTokens(),
+                limits.maxClosedClients(),
+                timing.pingInterval().toNanos(),
+                timing.pingMax(),
+                options.authTimeout().toNanos(),
+                !limits.noHeaderSupport(),
+                options.log().trace(),
+                options.log().traceHeaders(),
+                options.log().maxTracedMessageBytes(),
+                info);
+    }
+
+    static ServerInfo info(
+            BrokerOptions options, String serverId, String host, int port, LoginRequirements login, boolean lameDuck) {
+        TlsOptions tls = options.tls();
+        String name = options.identity().serverName();
+        return new ServerInfo(
+                serverId,
+                name == null ? serverId : name,
+                CompatibleVersion.TEXT,
+                "java" + Runtime.version().feature(),
+                host,
+                port,
+                !options.limits().noHeaderSupport(),
+                login.authRequired(),
+                tls != null && !options.allowNonTls(),
+                tls != null && (tls.verify() || tls.verifyAndMap()),
+                tls != null && options.allowNonTls(),
+                options.limits().maxPayloadBytes(),
+                options.jetStream().enabled(),
+                null,
+                options.jetStream().domain(),
+                List.of(),
+                lameDuck,
+                login.xkey());
+    }
+}

@@ -1,0 +1,441 @@
+package dev.natsbroker.broker.server.cluster;
+
+import dev.natsbroker.broker.auth.ConnectionAdmission;
+import dev.natsbroker.broker.cluster.PeerHandshake;
+import dev.natsbroker.broker.cluster.PeerHost;
+import dev.natsbroker.broker.cluster.PeerStatistics;
+import dev.natsbroker.broker.cluster.PeerTraffic;
+import dev.natsbroker.broker.cluster.gateway.GatewayEvents;
+import dev.natsbroker.broker.cluster.gateway.GatewayFigures;
+import dev.natsbroker.broker.cluster.gateway.GatewayService;
+import dev.natsbroker.broker.cluster.leaf.ClosedLeafNode;
+import dev.natsbroker.broker.cluster.leaf.JetStreamExtension;
+import dev.natsbroker.broker.cluster.leaf.JetStreamExtension.Standing;
+import dev.natsbroker.broker.cluster.leaf.LeafFigures;
+import dev.natsbroker.broker.cluster.leaf.LeafService;
+import dev.natsbroker.broker.cluster.leaf.LeafWatcher;
+import dev.natsbroker.broker.cluster.route.RouteEvents;
+import dev.natsbroker.broker.cluster.route.RouteFigures;
+import dev.natsbroker.broker.cluster.route.RouteService;
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.ClusterOptions;
+import dev.natsbroker.broker.config.GatewayOptions;
+import dev.natsbroker.broker.config.LeafNodeOptions;
+import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
+import dev.natsbroker.broker.jetstream.peer.Topology;
+import dev.natsbroker.broker.message.LinkSink;
+import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.JetStreamView;
+import dev.natsbroker.broker.monitoring.ServersView;
+import dev.natsbroker.broker.routing.MatchCache;
+import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.server.clients.ClientService;
+import dev.natsbroker.broker.server.clients.ConnectUrls;
+import dev.natsbroker.broker.server.service.ClientAddresses;
+import dev.natsbroker.broker.server.service.Environment;
+import dev.natsbroker.broker.server.service.ServerConfiguration;
+import dev.natsbroker.broker.server.service.ServerContext;
+import dev.natsbroker.broker.server.service.Service;
+import dev.natsbroker.broker.transport.Network;
+import dev.natsbroker.broker.websocket.WebSocketListener;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The other servers within a broker: those of its cluster, and leaf nodes. Not made for a server that stands alone. */
+public final class ClusterService implements RouteEvents, GatewayEvents, ServersView, Service {
+    /** In the INFO of routes: the name of a server that has joined the JetStream cluster of its hub, or is about to. */
+    private static final String EXTENDS_FIELD = "jvm_extends";
+
+    private final BrokerView broker;
+    private final ClientService clients;
+    private final PeerHost host;
+    private final JetStreamExtension extension;
+    private final @Nullable RouteService routes;
+    private final @Nullable LeafService leafNodes;
+    private final @Nullable GatewayService gateways;
+    /** Where other clusters reach this server. */
+    private volatile List<String> ownGatewayUrls = List.of();
+
+    private volatile List<String> othersGatewayUrls = List.of();
+
+    /**
+     * Opens the ports that the options ask for.
+     *
+     * @param admission the rules that authenticate leaf nodes
+     * @param slowLogins runs slow checks of passwords
+     * @param clients learn the addresses of the other servers
+     */
+    public ClusterService(
+            ServerContext server, Supplier<ConnectionAdmission> admission, Executor slowLogins, ClientService clients) {
+        Environment environment = server.environment();
+        BrokerOptions options = server.options();
+        this.broker = server.view();
+        this.clients = clients;
+        this.host = new PeerHost(
+                environment.clock(), server.log(), environment.random(), broker.clients()::nextId, slowLogins);
+        this.extension = new JetStreamExtension(broker::options, this::standing, server.log());
+        this.routes = options.cluster().enabled() ? openRoutes(server.network()) : null;
+        this.leafNodes = options.leafNodes().enabled() ? openLeafNodes(server.network(), admission) : null;
+        this.gateways = options.gateway().enabled() ? openGateways(server.network()) : null;
+        if (gateways != null && routes != null) {
+            routes.routes().gatewayReplies(gateways.gateways().replies());
+        }
+    }
+
+    /** Reports the leaf nodes that connect and disconnect. */
+    public void watchLeafNodes(LeafWatcher watcher) {
+        if (leafNodes != null) {
+            leafNodes.nodes().watch(watcher);
+        }
+    }
+
+    /** Accepts leaf nodes at the WebSocket port, too, if this server accepts any. */
+    public void acceptLeafNodesAt(WebSocketListener webSocket) {
+        if (leafNodes != null && leafNodes.address() != null) {
+            webSocket.acceptLeafNodes(leafNodes.nodes()::accept);
+        }
+    }
+
+    private RouteService openRoutes(Network network) {
+        ClusterOptions cluster = broker.options().cluster();
+        RouteService opened = RouteService.open(broker.options(), self(), broker.accounts(), network, host, this);
+        broker.accounts().watch(opened.routes()::accountAdded);
+        ServerLog log = host.log();
+        log.info("Listening for route connections on "
+                + ClientAddresses.withPort(cluster.host(), opened.address().getPort()));
+        log.info("Cluster name is " + opened.routes().clusterName());
+        return opened;
+    }
+
+    private LeafService openLeafNodes(Network network, Supplier<ConnectionAdmission> admission) {
+        LeafNodeOptions options = broker.options().leafNodes();
+        LeafService opened = LeafService.open(
+                broker.options(), self(), broker.accounts(), network, host, admission, this::clusterName, extension);
+        InetSocketAddress address = opened.address();
+        if (address != null) {
+            host.log()
+                    .info("Listening for leafnode connections on "
+                            + ClientAddresses.withPort(options.host(), address.getPort()));
+        }
+        return opened;
+    }
+
+    private GatewayService openGateways(Network network) {
+        GatewayOptions options = broker.options().gateway();
+        GatewayService opened = GatewayService.open(broker.options(), self(), broker.accounts(), network, host, this);
+        broker.accounts().watch(opened.gateways()::accountAdded);
+        host.log().info("Gateway name is " + options.name());
+        host.log()
+                .info("Listening for gateways connections on "
+                        + ClientAddresses.withPort(
+                                options.host(), opened.address().getPort()));
+        return opened;
+    }
+
+    /** What the server says of itself to all other servers. */
+    private PeerHandshake self() {
+        BrokerOptions options = broker.options();
+        return PeerHandshake.empty()
+                .with("server_id", broker.serverId())
+                .with("server_name", broker.serverName())
+                .with("version", broker.compatibleVersion())
+                .withTraces()
+                .with("go", "java" + Runtime.version().feature())
+                .withAlways("headers", !options.limits().noHeaderSupport())
+                .with("max_payload", options.limits().maxPayloadBytes());
+    }
+
+    @Override
+    public void start() {
+        BrokerOptions options = broker.options();
+        if (routes != null) {
+            if (!options.cluster().noAdvertise()) {
+                ConnectUrls.Addresses own = clients.urls().advertiseOwn(broker);
+                routes.routes()
+                        .inform(info ->
+                                info.with("connect_urls", own.standard()).with("ws_connect_urls", own.webSocket()));
+            }
+            if (!options.leafNodes().noAdvertise()) { // a nats-server takes exactly one
+                routes.routes()
+                        .inform(info -> info.with(
+                                "leafnode_urls",
+                                ownLeafNodeUrls().stream().limit(1).toList()));
+            }
+            if (options.extendsJetStream() && standing() != Standing.APART) {
+                routes.routes().inform(info -> info.with(EXTENDS_FIELD, broker.serverName()));
+            }
+            routes.start();
+        }
+        if (gateways != null) {
+            ownGatewayUrls = ClientAddresses.of(
+                    options.gateway().advertise(),
+                    options.gateway().host(),
+                    gateways.address().getPort());
+            if (routes != null) {
+                routes.routes().inform(info -> info.with("gateway_url", ownGatewayUrls.get(0)));
+            }
+            gateways.start();
+        }
+        if (leafNodes != null) {
+            leafNodes.start(ownLeafNodeUrls());
+        }
+    }
+
+    private List<String> ownLeafNodeUrls() {
+        LeafNodeOptions options = broker.options().leafNodes();
+        InetSocketAddress address = leafNodeAddress();
+        return address == null ? List.of() : ClientAddresses.of(options.advertise(), options.host(), address.getPort());
+    }
+
+    @Override
+    public Runnable prepareReload(ServerConfiguration next) {
+        BrokerOptions options = next.options();
+        List<Runnable> changes = new ArrayList<>();
+        if (routes != null) {
+            changes.add(routes.prepare(options));
+        }
+        if (gateways != null) {
+            changes.add(gateways.prepare(options));
+        }
+        if (leafNodes != null) {
+            changes.add(leafNodes.prepare(options));
+        }
+        return () -> changes.forEach(Runnable::run);
+    }
+
+    /** A server with an empty store follows those next to it: its disk may have been replaced. */
+    private Standing standing() {
+        ClusterNode node = jetStreamCluster();
+        if (node != null && node.hasCluster()) {
+            return node.isExtension() ? Standing.MAY_JOIN : Standing.APART;
+        }
+        if (routes == null) {
+            return Standing.MAY_JOIN;
+        }
+        if (!routes.routes().said(EXTENDS_FIELD).containsAll(routedServers(true))) {
+            return Standing.APART;
+        }
+        return 1 + routedServers(false).size() > configuredServers() / 2 ? Standing.MAY_JOIN : Standing.UNKNOWN;
+    }
+
+    private @Nullable ClusterNode jetStreamCluster() {
+        JetStreamView jetStream = broker.jetStream();
+        return jetStream == null ? null : jetStream.cluster();
+    }
+
+    /** What a JetStream cluster has to know of the other servers in order to bootstrap. */
+    public Topology topology() {
+        BrokerOptions options = broker.options();
+        boolean hasGateways = options.gateway().enabled();
+        // A leaf node that stands alone is known by its own name, as on its connection to the hub.
+        String name =
+                Objects.requireNonNullElse(hasGateways ? options.gateway().name() : clusterName(), broker.serverName());
+        return new Topology(
+                name,
+                Math.max(serversMin(options), configuredServers()),
+                1 + routedServers(false).size(),
+                routedServers(true),
+                hasGateways ? gatewayState(name) : Topology.Gateways.NONE,
+                extension.awaitsHub());
+    }
+
+    /** The same before the ports for other servers are open. */
+    public static Topology topologyOf(BrokerOptions options) {
+        return new Topology("", serversMin(options), 0, Set.of(), Topology.Gateways.NONE, options.extendsJetStream());
+    }
+
+    /** A seed without routes of its own waits for another server: it may have lost its disk, and must not bootstrap a second cluster. */
+    private static int serversMin(BrokerOptions options) {
+        return options.gateway().enabled() ? 1 : 2;
+    }
+
+    private Topology.Gateways gatewayState(String own) {
+        Set<String> connected = gateways(false).outbound().keySet();
+        boolean areAll = broker.options().gateway().remotes().stream()
+                .allMatch(remote -> remote.name().equals(own) || connected.contains(remote.name()));
+        boolean isAlone = connected.isEmpty() && routedServers(false).isEmpty();
+        return areAll && !isAlone ? Topology.Gateways.ALL_CONNECTED : Topology.Gateways.SOME_MISSING;
+    }
+
+    /** How many servers the configured routes lead to, as far as that is known. */
+    private int configuredServers() {
+        return routes == null ? 0 : routes.routes().configuredServers();
+    }
+
+    /** See {@link RouteService#servers}. */
+    private Set<String> routedServers(boolean withReplicas) {
+        return routes == null ? Set.of() : routes.servers(withReplicas);
+    }
+
+    /** Tells the others that this server will end, so that they send no clients here. */
+    @Override
+    public void enterLameDuckMode() {
+        clients.urls().withdrawOwn();
+        if (routes != null) {
+            routes.routes().inform(info -> info.with("ldm", true));
+        }
+    }
+
+    @Override
+    public void clientUrlsChanged(List<String> urls, List<String> webSocketUrls) {
+        if (!broker.options().cluster().noAdvertise()
+                && clients.urls().advertiseOthers(new ConnectUrls.Addresses(urls, webSocketUrls))) {
+            clients.announce();
+        }
+        if (leafNodes != null && !broker.options().leafNodes().noAdvertise()) {
+            leafNodes.nodes().advertiseWebSockets(webSocketUrls);
+        }
+    }
+
+    @Override
+    public void leafNodeUrlsChanged(List<String> urls) {
+        if (leafNodes != null && !broker.options().leafNodes().noAdvertise()) {
+            leafNodes.nodes().advertise(urls);
+        }
+    }
+
+    @Override
+    public void gatewayUrlsChanged(List<String> urls) {
+        othersGatewayUrls = urls;
+        if (gateways != null) {
+            gateways.gateways().urlsChanged();
+        }
+    }
+
+    @Override
+    public void clusterHeard(String name, List<String> urls) {
+        if (gateways != null) {
+            gateways.gateways().heard(name, urls);
+        }
+    }
+
+    @Override
+    public List<String> gatewayUrls() {
+        return Stream.concat(ownGatewayUrls.stream(), othersGatewayUrls.stream())
+                .distinct()
+                .toList();
+    }
+
+    @Override
+    public void clusterFound(String name, List<String> urls) {
+        if (routes != null) {
+            routes.routes().tell(newsOf(name, urls));
+        }
+    }
+
+    @Override
+    public List<PeerHandshake> otherClusters() {
+        List<PeerHandshake> news = new ArrayList<>();
+        if (gateways != null) {
+            gateways.gateways().known().forEach((name, urls) -> news.add(newsOf(name, urls)));
+        }
+        return news;
+    }
+
+    private PeerHandshake newsOf(String cluster, List<String> urls) {
+        return PeerHandshake.empty()
+                .with("server_id", "GW" + broker.serverId())
+                .with("server_name", broker.serverName())
+                .with("gateway", cluster)
+                .with("gateway_urls", urls)
+                .with("gateway_cmd", 1);
+    }
+
+    @Override
+    public @Nullable LinkSink missingWayOf(Message reply, MatchCache receivers) {
+        return routes == null ? null : routes.routes().missingWayOf(reply, receivers);
+    }
+
+    @Override
+    public void clusterNamed(String name) {
+        clients.announce();
+    }
+
+    @Override
+    public @Nullable InetSocketAddress clusterAddress() {
+        return routes == null ? null : routes.address();
+    }
+
+    @Override
+    public @Nullable InetSocketAddress leafNodeAddress() {
+        return leafNodes == null ? null : leafNodes.address();
+    }
+
+    @Override
+    public @Nullable String clusterName() {
+        return routes == null ? null : routes.routes().clusterName();
+    }
+
+    @Override
+    public List<RouteFigures> routes(boolean withSubscriptions) {
+        return routes == null ? List.of() : routes.routes().figures(withSubscriptions);
+    }
+
+    @Override
+    public void connectRoutesNow() {
+        if (routes != null) {
+            routes.routes().connectNow();
+        }
+    }
+
+    @Override
+    public List<LeafFigures> leafNodes(boolean withSubscriptions) {
+        return leafNodes == null ? List.of() : leafNodes.nodes().figures(withSubscriptions);
+    }
+
+    @Override
+    public GatewayFigures gateways(boolean withSubscriptions) {
+        return gateways == null ? GatewayFigures.NONE : gateways.gateways().figures(withSubscriptions);
+    }
+
+    @Override
+    public @Nullable InetSocketAddress gatewayAddress() {
+        return gateways == null ? null : gateways.address();
+    }
+
+    @Override
+    public PeerTraffic traffic() {
+        return host.statistics().traffic();
+    }
+
+    @Override
+    public PeerStatistics statistics() {
+        return host.statistics();
+    }
+
+    @Override
+    public List<ClosedLeafNode> closedLeafNodes() {
+        return leafNodes == null ? List.of() : leafNodes.nodes().closed();
+    }
+
+    @Override
+    public long slowPeers() {
+        return host.statistics().slow().total();
+    }
+
+    @Override
+    public long stalePeers() {
+        return host.statistics().stale().total();
+    }
+
+    @Override
+    public void close() {
+        if (gateways != null) {
+            gateways.close();
+        }
+        if (leafNodes != null) {
+            leafNodes.close();
+        }
+        if (routes != null) {
+            routes.close();
+        }
+    }
+}

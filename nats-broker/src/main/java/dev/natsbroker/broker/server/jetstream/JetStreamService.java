@@ -1,0 +1,305 @@
+package dev.natsbroker.broker.server.jetstream;
+
+import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.account.AccountPublishers;
+import dev.natsbroker.broker.account.Accounts;
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.JetStreamAccountOptions;
+import dev.natsbroker.broker.config.JetStreamOptions;
+import dev.natsbroker.broker.jetstream.api.ApiContext;
+import dev.natsbroker.broker.jetstream.api.JetStreamApi;
+import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
+import dev.natsbroker.broker.jetstream.engine.JetStream;
+import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
+import dev.natsbroker.broker.jetstream.engine.JetStreamInterceptor;
+import dev.natsbroker.broker.jetstream.engine.LaneFactory;
+import dev.natsbroker.broker.jetstream.engine.ServerNames;
+import dev.natsbroker.broker.jetstream.engine.disk.StorageParts;
+import dev.natsbroker.broker.jetstream.info.ApiBacklog;
+import dev.natsbroker.broker.jetstream.info.ApiStats;
+import dev.natsbroker.broker.jetstream.model.Nuid;
+import dev.natsbroker.broker.jetstream.peer.Topology;
+import dev.natsbroker.broker.lane.Lane;
+import dev.natsbroker.broker.link.LanePublisher;
+import dev.natsbroker.broker.link.PublishingThreads;
+import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.JetStreamView;
+import dev.natsbroker.broker.runtime.CompatibleVersion;
+import dev.natsbroker.broker.runtime.Durations;
+import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.server.service.Environment;
+import dev.natsbroker.broker.server.service.ServerConfiguration;
+import dev.natsbroker.broker.server.service.ServerContext;
+import dev.natsbroker.broker.server.service.Service;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** JetStream within a broker: the engine, the API, and the accounts that are served. */
+public final class JetStreamService implements JetStreamView, Service {
+    private final Lane control;
+    private final ExecutorService writer;
+    private final JetStream engine;
+    private final JetStreamApi api;
+    private final Accounts accounts;
+    private final DefaultStore defaultStore;
+    private final @Nullable Replication replication;
+    private final @Nullable ClusterNode node;
+
+    private JetStreamService(ServerContext server, Supplier<Topology> topology, Consumer<String> accountLookup)
+            throws IOException {
+        Environment environment = server.environment();
+        BrokerOptions options = server.options();
+        this.control = server.control().lane();
+        this.accounts = server.view().accounts();
+        this.defaultStore = DefaultStore.of(options, environment.disk());
+        JetStream.Setup setup;
+        try {
+            setup = setupOf(server, defaultStore);
+            this.engine = JetStream.start(setup);
+        } catch (IOException | RuntimeException e) {
+            defaultStore.close();
+            throw e;
+        }
+        this.replication = options.hasJetStreamCluster() ? new Replication(server) : null;
+        try {
+            this.node =
+                    replication == null ? null : new ClusterNode(engine, replication.parts(topology, accountLookup));
+        } catch (IOException | RuntimeException e) {
+            Objects.requireNonNull(replication).close();
+            engine.stop();
+            defaultStore.close();
+            throw e;
+        }
+        this.writer = environment.machine().occasionalThread("nats-js-answers");
+        this.api = startApi(server, setup, writer, node);
+    }
+
+    /**
+     * Recovers what is stored and serves the accounts.
+     *
+     * @param topology what is known of the other servers
+     * @param accountLookup fetches an account that has streams but is not known here
+     * @throws IOException if the store cannot be used
+     */
+    public static JetStreamService open(
+            ServerContext server, Supplier<Topology> topology, Consumer<String> accountLookup) throws IOException {
+        ServerLog log = server.log();
+        log.info("Starting JetStream");
+        if (server.options().hasJetStreamCluster()) {
+            Replication.requireRaftModule();
+        }
+        long begin = System.nanoTime();
+        JetStreamService service = new JetStreamService(server, topology, accountLookup);
+        service.apply(server.options());
+        Path store = service.engine.options().dataDirectory();
+        if (service.node == null && service.engine.hasClusterData()) {
+            log.warn("JetStream: the store in " + store
+                    + " has belonged to a cluster. Its replicated streams are not served without"
+                    + " cluster, server_name and a system account in the configuration");
+        }
+        NatsServerStore.warnIfPresent(store, server.environment().disk(), log);
+        log.info("Took " + Durations.text(System.nanoTime() - begin) + " to start JetStream");
+        return service;
+    }
+
+    private static JetStream.Setup setupOf(ServerContext server, DefaultStore defaultStore) {
+        Environment environment = server.environment();
+        BrokerOptions options = server.options();
+        BrokerView broker = server.view();
+        int lanes = LaneFactory.laneCount(options.jetStream(), broker.loops().size());
+        // In a cluster the event loops carry the heartbeats: thousands of streams that start, or a slow disk, must not
+        // look like a dead server.
+        JetStreamOptions own = defaultStore.in(
+                options.hasJetStreamCluster()
+                        ? options.jetStream().toBuilder().lanes(lanes).build()
+                        : options.jetStream());
+        JetStreamInterceptor interceptor = environment.interceptors().jetStream();
+        PublishingThreads threads = broker.loops().get(0).publishingThreads();
+        List<AccountPublishers> publishers = new ArrayList<>();
+        for (int i = 0; i < lanes; i++) {
+            publishers.add(interceptor.publishers(new LanePublisher(threads, environment.random())));
+        }
+        LaneFactory factory = new LaneFactory(
+                own,
+                broker.loops(),
+                publishers,
+                environment.clock(),
+                environment.random(),
+                server.log(),
+                interceptor,
+                server.memory());
+        return new JetStream.Setup(
+                own,
+                new ServerNames(broker.serverName(), broker.serverId(), own.domain()),
+                options.limits(),
+                server.control().lane(),
+                factory.intake(server.control().lane()),
+                factory,
+                options.identity().jetStreamAckV2(),
+                environment.clock(),
+                environment.random(),
+                server.log(),
+                environment.disk(),
+                StorageParts.standard(),
+                broker.accounts()::systemAccount);
+    }
+
+    private static JetStreamApi startApi(
+            ServerContext server, JetStream.Setup setup, Executor writer, @Nullable ClusterNode node) {
+        Lane control = setup.control();
+        AccountPublishers publishers = server.environment()
+                .interceptors()
+                .jetStream()
+                .publishers(server.control().publishers());
+        ApiContext context = new ApiContext(
+                control,
+                setup.controlIntake(),
+                writer,
+                setup.clock(),
+                new Nuid(setup.random())::next,
+                setup.log(),
+                setup.options(),
+                setup.server().name(),
+                CompatibleVersion.TEXT);
+        return control.ask(() -> {
+                    JetStreamApi api = new JetStreamApi(context, publishers::of, node);
+                    control.atBatchEnd(publishers::flush);
+                    return api;
+                })
+                .join();
+    }
+
+    /** The server's part in its JetStream cluster: a service of its own, because it starts after the connections to the other servers. */
+    public Service membership() {
+        return new Service() {
+            @Override
+            public void start() {
+                inCluster(ClusterNode::start);
+            }
+
+            @Override
+            public void enterLameDuckMode() {
+                inCluster(ClusterNode::leave);
+            }
+        };
+    }
+
+    private void inCluster(Consumer<ClusterNode> task) {
+        ClusterNode present = node;
+        if (present != null) {
+            control.execute(() -> task.accept(present));
+        }
+    }
+
+    @Override
+    public Runnable prepareReload(ServerConfiguration next) {
+        return () -> apply(next.options());
+    }
+
+    /** Serves the accounts as the options say; waits until their stored streams take messages, or have stopped. */
+    private void apply(BrokerOptions options) {
+        engine.reconfigure(defaultStore.in(options.jetStream()));
+        disableAccountsWithoutJetStream(options);
+        List<CompletableFuture<?>> serving = new ArrayList<>();
+        for (Account account : accounts.all()) {
+            JetStreamAccountOptions limits = options.jetStreamOf(account.name());
+            if (limits == null && options.jetStream().defaultDomains().containsKey(account.name())) {
+                serving.add(control.ask(() -> leaveToDefaultDomain(account)));
+            } else {
+                serving.add(control.ask(() -> serve(account, limits)).thenCompose(served -> served));
+            }
+        }
+        CompletableFuture.allOf(serving.toArray(CompletableFuture[]::new)).join();
+        if (node != null) {
+            control.execute(node::accountsChanged);
+        }
+    }
+
+    /** An error of this server would come before the answer from there. */
+    private boolean leaveToDefaultDomain(Account account) {
+        api.stopServing(account.name());
+        return true;
+    }
+
+    private void disableAccountsWithoutJetStream(BrokerOptions options) {
+        CompletableFuture.allOf(engine.accounts().stream()
+                        .filter(known -> accounts.find(known.name()) != known.core()
+                                || options.jetStreamOf(known.name()) == null)
+                        .map(known -> control.ask(() -> disable(known)).thenCompose(stopped -> stopped))
+                        .toArray(CompletableFuture[]::new))
+                .join();
+    }
+
+    private CompletableFuture<Void> disable(JetStreamAccount account) {
+        if (accounts.find(account.name()) == account.core()) {
+            api.serveWithout(account.core());
+        } else {
+            api.stopServing(account.name());
+        }
+        return engine.disable(account);
+    }
+
+    private CompletableFuture<?> serve(Account account, @Nullable JetStreamAccountOptions limits) {
+        JetStreamAccount known = engine.account(account.name());
+        if (limits == null) {
+            api.serveWithout(account);
+        } else if (known != null) {
+            known.resources().limits(limits);
+            if (!api.serves(account)) {
+                api.serve(account, known); // not all of its streams could be started
+            }
+        } else {
+            return engine.enable(account, limits).thenAcceptAsync(enabled -> api.serve(account, enabled), control);
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public JetStream engine() {
+        return engine;
+    }
+
+    @Override
+    public ApiStats api() {
+        return api.stats();
+    }
+
+    @Override
+    public ApiStats api(String account) {
+        return new ApiStats(0, api.total(account), api.errors(account), 0);
+    }
+
+    @Override
+    public ApiBacklog backlog() {
+        return api.backlog();
+    }
+
+    @Override
+    public @Nullable ClusterNode cluster() {
+        return node;
+    }
+
+    /** Notifies the clients that wait for messages, and syncs the stores. */
+    @Override
+    public void stop() {
+        if (node != null && replication != null) {
+            control.ask(node::stop)
+                    .thenCompose(stopping -> stopping)
+                    .handle((done, failure) -> true)
+                    .join();
+            replication.close();
+        }
+        engine.stop();
+        writer.shutdownNow();
+        defaultStore.close();
+    }
+}

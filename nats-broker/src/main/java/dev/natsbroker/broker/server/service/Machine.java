@@ -1,0 +1,82 @@
+package dev.natsbroker.broker.server.service;
+
+import dev.natsbroker.broker.NatsBrokerBuilder;
+import dev.natsbroker.broker.config.EngineOptions;
+import dev.natsbroker.broker.lane.Lane;
+import dev.natsbroker.broker.monitoring.ProcessStats;
+import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.transport.EventLoops;
+import dev.natsbroker.broker.transport.Network;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * Gives a broker the sockets and threads of core messaging: those of the system, unless a subclass has others. There is no interface beside it,
+ * because each type costs time at the start.
+ */
+public class Machine {
+    /** That of a server; see {@link NatsBrokerBuilder#electionTimeout}. */
+    public static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
+
+    private final Duration electionTimeout;
+
+    public Machine() {
+        this(ELECTION_TIMEOUT);
+    }
+
+    public Machine(Duration electionTimeout) {
+        this.electionTimeout = electionTimeout;
+    }
+
+    /** Runs in real time, as the network does, whichever clock the broker has. */
+    public Duration electionTimeout() {
+        return electionTimeout;
+    }
+
+    /** Starts the event loops. */
+    public Network network(EngineOptions engine, BrokerClock clock, RandomGenerator random) {
+        int count = engine.eventLoops() > 0
+                ? engine.eventLoops()
+                : EventLoops.automaticCount(Runtime.getRuntime().availableProcessors());
+        return new EventLoops("nats", count, engine.transport() != EngineOptions.Transport.NIO, clock, random);
+    }
+
+    /** Starts a lane that holds up no event loop. */
+    public Lane lane(String name, BrokerClock clock, Consumer<Throwable> onFailure) {
+        return Lane.start(name, clock, onFailure);
+    }
+
+    /** An executor with one thread, which stays from its first task on. */
+    public ExecutorService thread(String name) {
+        return Executors.newSingleThreadExecutor(daemons(name));
+    }
+
+    /** An executor with one thread that is there only while there is something to do. */
+    public ExecutorService occasionalThread(String name) {
+        ThreadPoolExecutor executor =
+                new ThreadPoolExecutor(1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemons(name));
+        executor.allowCoreThreadTimeOut(true);
+        executor.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // the server stops
+        return executor;
+    }
+
+    /** The memory and processor time that the server reports to others. */
+    public ProcessStats process() {
+        return ProcessStats.ofThisProcess();
+    }
+
+    private static ThreadFactory daemons(String name) {
+        return task -> {
+            Thread thread = new Thread(task, name);
+            thread.setDaemon(true);
+            return thread;
+        };
+    }
+}
