@@ -21,9 +21,9 @@ final class DirectSubscriptions {
     private final Map<String, List<Subscription>> byStream = new LinkedHashMap<>();
 
     /** @param front gives what takes the requests in place of a receiver that would answer them at once */
-    DirectSubscriptions(ReadableStream stream, UnaryOperator<LaneReceiver> front) {
-        DirectGet gets = new DirectGet(stream);
-        this.host = stream.host();
+    DirectSubscriptions(ReadableStream context, UnaryOperator<LaneReceiver> front) {
+        DirectGet gets = new DirectGet(context);
+        this.host = context.host();
         this.requests = front.apply(gets.requests());
         this.lastBySubject = front.apply(gets.lastBySubject());
     }

@@ -23,27 +23,27 @@ final class AtomicBatches {
     private static final byte[] COMMIT = "1".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] COMMIT_BEFORE = "eob".getBytes(StandardCharsets.US_ASCII);
 
-    private final StreamContext stream;
+    private final StreamContext context;
     private final BatchQuota quota;
     private final BatchCommit commits;
     private final BatchAdvisories advisories;
     private final Map<String, AtomicBatch> open = new HashMap<>();
 
-    AtomicBatches(StreamContext stream, BatchQuota quota) {
-        this.stream = stream;
+    AtomicBatches(StreamContext context, BatchQuota quota) {
+        this.context = context;
         this.quota = quota;
-        this.commits = new BatchCommit(stream);
-        this.advisories = new BatchAdvisories(stream);
+        this.commits = new BatchCommit(context);
+        this.advisories = new BatchAdvisories(context);
     }
 
     /** Takes a message with {@code Nats-Batch-Id}. */
     void take(IncomingMessage incoming) {
-        ApiError refusal = BatchCommit.space(stream, incoming);
+        ApiError refusal = BatchCommit.space(context, incoming);
         if (refusal == null) {
             refusal = shape(incoming.headers());
         }
         if (refusal != null) {
-            stream.ingest().refuse(incoming, refusal);
+            context.ingest().refuse(incoming, refusal);
             return;
         }
         AtomicBatch batch = find(incoming);
@@ -53,7 +53,7 @@ final class AtomicBatches {
     }
 
     private @Nullable ApiError shape(PublishHeaders headers) {
-        if (!stream.config().allowAtomic()) {
+        if (!context.config().allowAtomic()) {
             return JetStreamError.ATOMIC_PUBLISH_DISABLED.toError();
         }
         if (headers.length(PublishHeader.BATCH_ID) > ID_MAX) {
@@ -86,7 +86,7 @@ final class AtomicBatches {
             return batch;
         }
         if (headers.number(PublishHeader.BATCH_SEQUENCE) != 1) {
-            stream.ingest()
+            context.ingest()
                     .refuse(
                             incoming,
                             isTooLarge(headers)
@@ -95,12 +95,12 @@ final class AtomicBatches {
             return null;
         }
         if (!quota.openAtomic(open.size())) {
-            stream.ingest().refuse(incoming, JetStreamError.ATOMIC_PUBLISH_TOO_MANY_INFLIGHT.toError());
+            context.ingest().refuse(incoming, JetStreamError.ATOMIC_PUBLISH_TOO_MANY_INFLIGHT.toError());
             return null;
         }
         batch = new AtomicBatch(id);
         open.put(id, batch);
-        batch.activeNanos = stream.services().clock().nanoTime();
+        batch.activeNanos = context.services().clock().nanoTime();
         arm(batch, quota.timeoutNanos());
         return batch;
     }
@@ -111,26 +111,26 @@ final class AtomicBatches {
         boolean endsBefore = endsBefore(headers);
         if (ends && !endsBefore && !headers.is(PublishHeader.BATCH_COMMIT, COMMIT)) {
             end(batch);
-            stream.ingest().refuse(incoming, JetStreamError.ATOMIC_PUBLISH_INVALID_BATCH_COMMIT.toError());
+            context.ingest().refuse(incoming, JetStreamError.ATOMIC_PUBLISH_INVALID_BATCH_COMMIT.toError());
             return;
         }
         if (headers.hasValue(PublishHeader.REQUIRED_API_LEVEL)) {
             if (BatchCommit.needsHigherLevel(headers)) {
                 abandon(batch, Abandoned.UNSUPPORTED);
-                stream.ingest().refuse(incoming, JetStreamError.REQUIRED_API_LEVEL.toError());
+                context.ingest().refuse(incoming, JetStreamError.REQUIRED_API_LEVEL.toError());
                 return;
             }
             incoming.rewrite(incoming.edit().remove(PublishHeader.REQUIRED_API_LEVEL.headerName()));
         }
-        batch.activeNanos = stream.services().clock().nanoTime();
+        batch.activeNanos = context.services().clock().nanoTime();
         batch.sequence++;
         long sequence = headers.number(PublishHeader.BATCH_SEQUENCE);
         if (sequence != batch.sequence || sequence == 1 && endsBefore) {
             abandon(batch, Abandoned.INCOMPLETE);
-            stream.ingest().refuse(incoming, JetStreamError.ATOMIC_PUBLISH_INCOMPLETE_BATCH.toError());
+            context.ingest().refuse(incoming, JetStreamError.ATOMIC_PUBLISH_INCOMPLETE_BATCH.toError());
         } else if (isTooLarge(headers)) {
             abandon(batch, Abandoned.LARGE);
-            stream.ingest().refuse(incoming, tooLarge());
+            context.ingest().refuse(incoming, tooLarge());
         } else if (endsBefore || stage(batch, incoming)) {
             staged(batch, incoming, ends, endsBefore);
         }
@@ -140,7 +140,7 @@ final class AtomicBatches {
         StagedMessage message = new StagedMessage(incoming);
         if (!quota.reserve(message.bytes())) {
             abandon(batch, Abandoned.INCOMPLETE);
-            stream.ingest().refuse(incoming, JetStreamError.ATOMIC_PUBLISH_TOO_MANY_INFLIGHT.toError());
+            context.ingest().refuse(incoming, JetStreamError.ATOMIC_PUBLISH_TOO_MANY_INFLIGHT.toError());
             return false;
         }
         batch.bytes += message.bytes();
@@ -150,7 +150,7 @@ final class AtomicBatches {
 
     private void staged(AtomicBatch batch, IncomingMessage incoming, boolean ends, boolean endsBefore) {
         if (!ends) {
-            stream.commit().taken(incoming.reply(), incoming.replyOffset(), incoming.replyLength());
+            context.commit().taken(incoming.reply(), incoming.replyOffset(), incoming.replyLength());
             return;
         }
         end(batch);
@@ -161,12 +161,12 @@ final class AtomicBatches {
     }
 
     private void arm(AtomicBatch batch, long delayNanos) {
-        batch.timer = stream.services().lane().timers().after(delayNanos, () -> checkIdle(batch));
+        batch.timer = context.services().lane().timers().after(delayNanos, () -> checkIdle(batch));
     }
 
     /** The timer is not moved with each message; it looks when it fires how long the batch has been idle. */
     private void checkIdle(AtomicBatch batch) {
-        long idle = stream.services().clock().nanoTime() - batch.activeNanos;
+        long idle = context.services().clock().nanoTime() - batch.activeNanos;
         long left = quota.timeoutNanos() - idle;
         if (left > 0) {
             arm(batch, left);
@@ -182,7 +182,7 @@ final class AtomicBatches {
 
     private void end(AtomicBatch batch) {
         if (open.remove(batch.id, batch)) {
-            stream.services().lane().timers().cancel(batch.timer);
+            context.services().lane().timers().cancel(batch.timer);
             quota.release(batch.bytes);
             quota.closeAtomic();
         }

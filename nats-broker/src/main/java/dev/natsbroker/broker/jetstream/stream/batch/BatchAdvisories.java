@@ -13,40 +13,40 @@ import org.jspecify.annotations.Nullable;
 final class BatchAdvisories {
     private static final byte[] NO_HEADERS = {};
 
-    private final StreamContext stream;
+    private final StreamContext context;
     private final byte[] subject;
 
-    BatchAdvisories(StreamContext stream) {
-        this.stream = stream;
+    BatchAdvisories(StreamContext context) {
+        this.context = context;
         this.subject = ("$JS.EVENT.ADVISORY.STREAM.BATCH_ABANDONED."
-                        + stream.config().name())
+                        + context.config().name())
                 .getBytes(StandardCharsets.UTF_8);
     }
 
     void abandoned(String batch, AtomicBatch.Abandoned reason) {
-        publish(stream.host().publisher(), null, batch, reason);
-        Publisher system = stream.host().systemPublisher();
+        publish(context.host().publisher(), null, batch, reason);
+        Publisher system = context.host().systemPublisher();
         if (system != null) {
-            publish(system, stream.host().account(), batch, reason);
+            publish(system, context.host().account(), batch, reason);
         }
     }
 
     /** @param account named for the system account only */
     private void publish(Publisher publisher, @Nullable String account, String batch, AtomicBatch.Abandoned reason) {
-        StreamHost host = stream.host();
+        StreamHost host = context.host();
         if (!publisher.hasInterest(subject, 0, subject.length)) {
             return;
         }
         JsonWritable advisory = json -> {
             json.writeStartObject();
             json.writeStringProperty("type", "io.nats.jetstream.advisory.v1.stream_batch_abandoned");
-            json.writeStringProperty("id", new Nuid(stream.services().random()).next());
+            json.writeStringProperty("id", new Nuid(context.services().random()).next());
             json.writeStringProperty(
-                    "timestamp", GoJson.text(stream.services().clock().now()));
+                    "timestamp", GoJson.text(context.services().clock().now()));
             if (account != null) {
                 json.writeStringProperty("account", account);
             }
-            json.writeStringProperty("stream", stream.config().name());
+            json.writeStringProperty("stream", context.config().name());
             String domain = host.domain();
             if (domain != null) {
                 json.writeStringProperty("domain", domain);

@@ -35,7 +35,7 @@ final class BatchChecks {
         private long bytes;
     }
 
-    private final StreamContext stream;
+    private final StreamContext context;
     private final boolean single;
     private final PublishChecks checks;
     private final CounterTotals counters;
@@ -48,12 +48,12 @@ final class BatchChecks {
     private long duplicateOf;
 
     /** @param single whether each message is a batch of its own */
-    BatchChecks(StreamContext stream, boolean single) {
-        this.stream = stream;
+    BatchChecks(StreamContext context, boolean single) {
+        this.context = context;
         this.single = single;
-        this.checks = new PublishChecks(stream);
-        this.counters = new CounterTotals(stream);
-        this.schedules = new ScheduleChecks(stream);
+        this.checks = new PublishChecks(context);
+        this.counters = new CounterTotals(context);
+        this.schedules = new ScheduleChecks(context);
     }
 
     /** Begins a batch. */
@@ -76,10 +76,10 @@ final class BatchChecks {
     /** Why the next message of the batch is refused, or null. */
     @Nullable
     ApiError check(IncomingMessage incoming) {
-        StreamConfig config = stream.config();
+        StreamConfig config = context.config();
         NewMessage message = incoming.message();
         duplicateOf = 0;
-        long size = stream.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
+        long size = context.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
         if (config.storage() == StorageType.FILE && size > PublishChecks.RECORD_MAX) {
             return JetStreamError.STREAM_STORE_FAILED.with("message too large");
         }
@@ -128,8 +128,8 @@ final class BatchChecks {
         if (!single && !ids.add(headers.text(PublishHeader.MSG_ID))) {
             return true;
         }
-        if (stream.ids().isOn()) {
-            duplicateOf = stream.ids().find(headers);
+        if (context.ids().isOn()) {
+            duplicateOf = context.ids().find(headers);
         }
         return duplicateOf > 0;
     }
@@ -149,7 +149,7 @@ final class BatchChecks {
         if (!headers.hasValue(PublishHeader.EXPECTED_LAST_SEQUENCE)) {
             return null;
         }
-        long last = stream.store().lastSequence() + count;
+        long last = context.store().lastSequence() + count;
         if (headers.number(PublishHeader.EXPECTED_LAST_SEQUENCE) != last) {
             return JetStreamError.STREAM_WRONG_LAST_SEQUENCE.with(last);
         }
@@ -220,7 +220,7 @@ final class BatchChecks {
     }
 
     private @Nullable String full(IncomingMessage incoming, StreamConfig config, Written own) {
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         long messages = store.messages();
         long bytes = store.bytes();
         for (Written each : written.values()) {

@@ -23,26 +23,26 @@ import org.jspecify.annotations.Nullable;
 final class BatchCommit {
     private static final int API_LEVEL = 5;
 
-    private final StreamContext stream;
+    private final StreamContext context;
     private final BatchChecks checks;
     private final CounterTotals counters;
     private final IncomingMessage current = new IncomingMessage();
 
-    BatchCommit(StreamContext stream) {
-        this.stream = stream;
-        this.checks = new BatchChecks(stream, false);
-        this.counters = new CounterTotals(stream);
+    BatchCommit(StreamContext context) {
+        this.context = context;
+        this.checks = new BatchChecks(context, false);
+        this.counters = new CounterTotals(context);
     }
 
     /** The checks that come before all others, with each message of a batch. */
-    static @Nullable ApiError space(StreamContext stream, IncomingMessage incoming) {
-        StreamConfig config = stream.config();
+    static @Nullable ApiError space(StreamContext context, IncomingMessage incoming) {
+        StreamConfig config = context.config();
         NewMessage message = incoming.message();
         if (config.sealed()) {
             return JetStreamError.STREAM_SEALED.toError();
         }
-        long size = stream.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
-        StreamHost.Refusal noSpace = stream.usage().spaceFor(size);
+        long size = context.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
+        StreamHost.Refusal noSpace = context.usage().spaceFor(size);
         if (noSpace != null) {
             return noSpace.error().toError();
         }
@@ -65,18 +65,18 @@ final class BatchCommit {
     /** Commits {@code batch}; the answer goes to the publisher of {@code last}. */
     void commit(AtomicBatch batch, IncomingMessage last) {
         ApiError refusal = check(batch);
-        if (refusal == null && stream.store().isFull()) {
+        if (refusal == null && context.store().isFull()) {
             refusal = JetStreamError.INSUFFICIENT_RESOURCES.toError();
         }
         if (refusal != null) {
-            stream.ingest().refuse(last, refusal);
+            context.ingest().refuse(last, refusal);
             return;
         }
         long sequence = store(batch);
         if (sequence == 0) {
-            stream.ingest().refuse(last, JetStreamError.INSUFFICIENT_RESOURCES.toError());
+            context.ingest().refuse(last, JetStreamError.INSUFFICIENT_RESOURCES.toError());
         } else {
-            stream.ingest().acknowledge(sequence, fields(batch.id, batch.messages.size()), last);
+            context.ingest().acknowledge(sequence, fields(batch.id, batch.messages.size()), last);
         }
     }
 
@@ -95,22 +95,22 @@ final class BatchCommit {
             }
             staged.keepHeaders(current);
             NewMessage message = current.message();
-            bytes += stream.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
+            bytes += context.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
         }
         return spaceForAll(bytes);
     }
 
     /** Each message had room by itself when it came. Together they let the stream grow up to its {@code max_bytes} at most. */
     private @Nullable ApiError spaceForAll(long bytes) {
-        long max = stream.config().maxBytes();
-        StreamHost.Refusal noSpace = stream.usage()
-                .spaceFor(max > 0 ? Math.min(bytes, max - stream.store().bytes()) : bytes);
+        long max = context.config().maxBytes();
+        StreamHost.Refusal noSpace = context.usage()
+                .spaceFor(max > 0 ? Math.min(bytes, max - context.store().bytes()) : bytes);
         return noSpace == null ? null : noSpace.error().toError();
     }
 
     /** Returns the last sequence, 0 if the device got full: then nothing of the batch stays, and nothing else has changed. */
     private long store(AtomicBatch batch) {
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         long before = store.lastSequence();
         store.beginGroup();
         try {
@@ -122,8 +122,8 @@ final class BatchCommit {
             }
             for (StagedMessage staged : batch.messages) {
                 staged.showStored(current);
-                takeOptions(stream, current);
-                stream.ingest().placed(current.message().sequence, current);
+                takeOptions(context, current);
+                context.ingest().placed(current.message().sequence, current);
             }
         } finally {
             store.endGroup();
@@ -134,9 +134,9 @@ final class BatchCommit {
     private boolean place(AtomicBatch batch) {
         for (StagedMessage staged : batch.messages) {
             staged.show(current);
-            takeOptions(stream, current);
-            count(stream, counters, current);
-            if (stream.ingest().place(current) == 0) {
+            takeOptions(context, current);
+            count(context, counters, current);
+            if (context.ingest().place(current) == 0) {
                 return false;
             }
             staged.keepStored(current);
@@ -145,15 +145,15 @@ final class BatchCommit {
     }
 
     /** Stores a message of a batch that was checked. Returns its sequence, 0 if there is no space on the device. */
-    static long store(StreamContext stream, CounterTotals counters, IncomingMessage message) {
-        takeOptions(stream, message);
-        count(stream, counters, message);
-        return stream.ingest().isWanted(message)
-                ? stream.ingest().store(message)
-                : stream.ingest().skip(message);
+    static long store(StreamContext context, CounterTotals counters, IncomingMessage message) {
+        takeOptions(context, message);
+        count(context, counters, message);
+        return context.ingest().isWanted(message)
+                ? context.ingest().store(message)
+                : context.ingest().skip(message);
     }
 
-    private static void takeOptions(StreamContext stream, IncomingMessage message) {
+    private static void takeOptions(StreamContext context, IncomingMessage message) {
         PublishHeaders headers = message.headers();
         if (headers.hasValue(PublishHeader.ROLLUP)) {
             message.rollup(
@@ -162,12 +162,12 @@ final class BatchCommit {
                             : IncomingMessage.Rollup.SUBJECT);
         }
         if (headers.hasValue(PublishHeader.TTL)) {
-            PublishChecks.takeTtl(message, stream.config());
+            PublishChecks.takeTtl(message, context.config());
         }
     }
 
-    private static void count(StreamContext stream, CounterTotals counters, IncomingMessage message) {
-        if (stream.config().allowMsgCounter() && counters.apply(message) != null) {
+    private static void count(StreamContext context, CounterTotals counters, IncomingMessage message) {
+        if (context.config().allowMsgCounter() && counters.apply(message) != null) {
             throw new IllegalStateException("A counter that was checked cannot be applied");
         }
     }

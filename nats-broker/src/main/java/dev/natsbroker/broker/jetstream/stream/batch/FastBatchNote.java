@@ -14,21 +14,21 @@ final class FastBatchNote {
     /** Every commit carries all batches. More of them are noted only when the stream stops, and end if the leader fails. */
     private static final int ALWAYS_NOTED_MAX = 32;
 
-    private final StreamContext stream;
+    private final StreamContext context;
     private final Collection<FastBatch> open;
     private final Runnable saving = this::saveIfRunning;
     private String saved = "";
     private boolean isDue;
 
     /** @param open a view of the open batches */
-    FastBatchNote(StreamContext stream, Collection<FastBatch> open) {
-        this.stream = stream;
+    FastBatchNote(StreamContext context, Collection<FastBatch> open) {
+        this.context = context;
         this.open = open;
     }
 
     /** The batches that the last leader has left. */
     List<FastBatch> recover() {
-        saved = StreamNote.of(stream.store()).batches();
+        saved = StreamNote.of(context.store()).batches();
         List<String> lines = saved.lines().toList();
         changed();
         return lines.stream()
@@ -40,17 +40,17 @@ final class FastBatchNote {
     void changed() {
         if (!isDue && (isKept(ALWAYS_NOTED_MAX) || !saved.isEmpty())) {
             isDue = true;
-            stream.services().commits().logLater(saving);
+            context.services().commits().logLater(saving);
         }
     }
 
     private boolean isKept(int batchesMax) {
-        return stream.host().isReplicated() && !open.isEmpty() && open.size() <= batchesMax;
+        return context.host().isReplicated() && !open.isEmpty() && open.size() <= batchesMax;
     }
 
     private void saveIfRunning() {
         isDue = false;
-        if (!stream.isClosed()) {
+        if (!context.isClosed()) {
             save(ALWAYS_NOTED_MAX);
         }
     }
@@ -62,8 +62,8 @@ final class FastBatchNote {
 
     private void save(int batchesMax) {
         String text = isKept(batchesMax) ? open.stream().map(FastBatch::toText).collect(Collectors.joining("\n")) : "";
-        if (!text.equals(saved) && !stream.store().hasFailed()) {
-            StreamNote.of(stream.store()).withBatches(text).saveIn(stream.store());
+        if (!text.equals(saved) && !context.store().hasFailed()) {
+            StreamNote.of(context.store()).withBatches(text).saveIn(context.store());
             saved = text;
         }
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class FastBatches {
     private static final int ID_MAX = 64;
 
-    private final StreamContext stream;
+    private final StreamContext context;
     private final BatchQuota quota;
     private final BatchChecks checks;
     private final CounterTotals counters;
@@ -29,21 +29,21 @@ final class FastBatches {
     private final Map<String, FastBatch> open = new HashMap<>();
     private final FastBatchNote note;
 
-    FastBatches(StreamContext stream, BatchQuota quota) {
-        this.stream = stream;
+    FastBatches(StreamContext context, BatchQuota quota) {
+        this.context = context;
         this.quota = quota;
-        this.checks = new BatchChecks(stream, true);
-        this.counters = new CounterTotals(stream);
-        this.note = new FastBatchNote(stream, open.values());
+        this.checks = new BatchChecks(context, true);
+        this.counters = new CounterTotals(context);
+        this.note = new FastBatchNote(context, open.values());
     }
 
     /** Goes on with the batches of the last leader, and tells each publisher how far it has come. */
     void recover() {
         for (FastBatch batch : note.recover()) {
-            if (stream.config().allowBatched() && quota.openFast(open.size())) {
+            if (context.config().allowBatched() && quota.openFast(open.size())) {
                 add(batch);
                 byte[] subject = batch.reply();
-                stream.commit()
+                context.commit()
                         .send(flowText(batch, batch.last).getBytes(StandardCharsets.UTF_8), subject, 0, subject.length);
             }
         }
@@ -51,7 +51,7 @@ final class FastBatches {
 
     /** Takes a message whose reply subject ends with {@code .$FI}. */
     void take(IncomingMessage incoming) {
-        ApiError refusal = BatchCommit.space(stream, incoming);
+        ApiError refusal = BatchCommit.space(context, incoming);
         if (refusal == null) {
             refusal = shape(incoming);
         }
@@ -61,7 +61,7 @@ final class FastBatches {
             refusal = batch == null ? mayOpen() : null;
         }
         if (refusal != null) {
-            stream.ingest().refuse(incoming, refusal);
+            context.ingest().refuse(incoming, refusal);
             return;
         }
         if (batch == null) {
@@ -73,7 +73,7 @@ final class FastBatches {
     }
 
     private @Nullable ApiError shape(IncomingMessage incoming) {
-        if (!stream.config().allowBatched()) {
+        if (!context.config().allowBatched()) {
             return JetStreamError.BATCH_PUBLISH_DISABLED.toError();
         }
         byte[] imported = incoming.importedBatchReply();
@@ -95,7 +95,7 @@ final class FastBatches {
 
     private FastBatch add(FastBatch batch) {
         open.put(batch.id, batch);
-        batch.activeNanos = stream.services().clock().nanoTime();
+        batch.activeNanos = context.services().clock().nanoTime();
         arm(batch, quota.timeoutNanos());
         return batch;
     }
@@ -105,12 +105,12 @@ final class FastBatches {
         if (headers.hasValue(PublishHeader.REQUIRED_API_LEVEL)) {
             if (BatchCommit.needsHigherLevel(headers)) {
                 end(batch);
-                stream.ingest().refuse(incoming, JetStreamError.REQUIRED_API_LEVEL.toError());
+                context.ingest().refuse(incoming, JetStreamError.REQUIRED_API_LEVEL.toError());
                 return;
             }
             incoming.rewrite(incoming.edit().remove(PublishHeader.REQUIRED_API_LEVEL.headerName()));
         }
-        batch.activeNanos = stream.services().clock().nanoTime();
+        batch.activeNanos = context.services().clock().nanoTime();
         if (reply.isPing()) {
             ping(batch, incoming);
         } else if (follows(batch, incoming)) {
@@ -158,7 +158,7 @@ final class FastBatches {
 
     private void store(FastBatch batch, IncomingMessage incoming) {
         boolean commits = reply.commits();
-        if (reply.number() == 1 && !commits && !stream.config().noAck()) {
+        if (reply.number() == 1 && !commits && !context.config().noAck()) {
             flow(batch, 0, incoming);
         }
         checks.begin();
@@ -167,13 +167,13 @@ final class FastBatches {
             refused(batch, incoming, refusal);
             return;
         }
-        long sequence = BatchCommit.store(stream, counters, incoming);
+        long sequence = BatchCommit.store(context, counters, incoming);
         if (sequence == 0) {
             end(batch); // the device is full; the message was answered
             return;
         }
         batch.streamSequence = sequence;
-        stream.commit().advanced(sequence);
+        context.commit().advanced(sequence);
         if (commits) {
             commit(batch, incoming);
         } else if (batch.advance(open.size())) {
@@ -214,7 +214,7 @@ final class FastBatches {
             String fields = ",\"duplicate\": true" + BatchCommit.fields(batch.id, reply.number());
             acknowledge(original, fields, incoming);
         } else {
-            stream.ingest().refuse(incoming, refusal);
+            context.ingest().refuse(incoming, refusal);
         }
     }
 
@@ -225,7 +225,7 @@ final class FastBatches {
     }
 
     private void acknowledge(long sequence, String fields, IncomingMessage incoming) {
-        stream.commit().answered(sequence, fields, incoming.reply(), incoming.replyOffset(), incoming.replyLength());
+        context.commit().answered(sequence, fields, incoming.reply(), incoming.replyOffset(), incoming.replyLength());
     }
 
     private void flow(FastBatch batch, long number, IncomingMessage incoming) {
@@ -242,7 +242,7 @@ final class FastBatches {
 
     private void send(String payload, IncomingMessage incoming) {
         byte[] bytes = payload.getBytes(StandardCharsets.UTF_8);
-        stream.commit().send(bytes, incoming.reply(), incoming.replyOffset(), incoming.replyLength());
+        context.commit().send(bytes, incoming.reply(), incoming.replyOffset(), incoming.replyLength());
     }
 
     private static String json(ApiError error) {
@@ -250,11 +250,11 @@ final class FastBatches {
     }
 
     private void arm(FastBatch batch, long delayNanos) {
-        batch.timer = stream.services().lane().timers().after(delayNanos, () -> checkIdle(batch));
+        batch.timer = context.services().lane().timers().after(delayNanos, () -> checkIdle(batch));
     }
 
     private void checkIdle(FastBatch batch) {
-        long left = quota.timeoutNanos() - (stream.services().clock().nanoTime() - batch.activeNanos);
+        long left = quota.timeoutNanos() - (context.services().clock().nanoTime() - batch.activeNanos);
         if (left > 0) {
             arm(batch, left);
         } else {
@@ -264,7 +264,7 @@ final class FastBatches {
 
     private void end(FastBatch batch) {
         if (open.remove(batch.id, batch)) {
-            stream.services().lane().timers().cancel(batch.timer);
+            context.services().lane().timers().cancel(batch.timer);
             quota.closeFast();
             note.changed();
         }

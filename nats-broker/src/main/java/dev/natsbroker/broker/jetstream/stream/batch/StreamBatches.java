@@ -6,15 +6,15 @@ import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 
 /** The batches of a stream: atomic ones and fast ones. Owned by the lane. */
 public final class StreamBatches implements BatchIntake {
-    private final StreamContext stream;
+    private final StreamContext context;
     private final AtomicBatches atomicBatches;
     private final FastBatches fastBatches;
 
     /** Batches of {@code stream}; to be installed before it starts. */
-    public StreamBatches(StreamContext stream, BatchQuota quota) {
-        this.stream = stream;
-        this.atomicBatches = new AtomicBatches(stream, quota);
-        this.fastBatches = new FastBatches(stream, quota);
+    public StreamBatches(StreamContext context, BatchQuota quota) {
+        this.context = context;
+        this.atomicBatches = new AtomicBatches(context, quota);
+        this.fastBatches = new FastBatches(context, quota);
     }
 
     @Override
@@ -34,10 +34,10 @@ public final class StreamBatches implements BatchIntake {
 
     @Override
     public void streamUpdated() {
-        if (!stream.config().allowAtomic()) {
+        if (!context.config().allowAtomic()) {
             atomicBatches.clear();
         }
-        if (!stream.config().allowBatched()) {
+        if (!context.config().allowBatched()) {
             fastBatches.clear();
         }
     }

@@ -42,11 +42,11 @@ final class CounterRule {
         private String text = "";
     }
 
-    private final StreamContext stream;
+    private final StreamContext context;
     private final StoredMessage last = new StoredMessage();
 
-    CounterRule(StreamContext stream) {
-        this.stream = stream;
+    CounterRule(StreamContext context) {
+        this.context = context;
     }
 
     /** Whether {@code Nats-Incr}, if it is there, is right and allowed here. */
@@ -85,7 +85,7 @@ final class CounterRule {
         BigInteger total = BigInteger.ZERO;
         String sources = "";
         NewMessage message = incoming.message();
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         if (store.read(store.lastOf(message.subject, message.subjectOffset, message.subjectLength), last)) {
             BigInteger stored = total(last.buffer(), last.payloadOffset(), last.payloadLength());
             if (stored == null) {
@@ -107,7 +107,7 @@ final class CounterRule {
         }
         store(incoming, total.add(increment), sources);
         return message.headersLength + (long) message.payloadLength
-                        > stream.host().maxPayload()
+                        > context.host().maxPayload()
                 ? JetStreamError.STREAM_MESSAGE_EXCEEDS_MAXIMUM.toError()
                 : null;
     }

@@ -21,14 +21,14 @@ public final class CounterTotals {
     /** <code>{"val":""}</code>. */
     private static final int PAYLOAD_FRAME = 10;
 
-    private final StreamContext stream;
+    private final StreamContext context;
     private final CounterRule rule;
     private final Map<String, BigInteger> totals = new HashMap<>();
     private final StoredMessage last = new StoredMessage();
 
-    public CounterTotals(StreamContext stream) {
-        this.stream = stream;
-        this.rule = new CounterRule(stream);
+    public CounterTotals(StreamContext context) {
+        this.context = context;
+        this.rule = new CounterRule(context);
     }
 
     public void clear() {
@@ -64,7 +64,7 @@ public final class CounterTotals {
         }
         total = total.add(new BigInteger(headers.text(PublishHeader.INCREMENT)));
         totals.put(subject, total);
-        long max = stream.host().maxPayload();
+        long max = context.host().maxPayload();
         if (config.maxMsgSize() >= 0) {
             max = Math.min(max, config.maxMsgSize());
         }
@@ -74,7 +74,7 @@ public final class CounterTotals {
     }
 
     private @Nullable BigInteger stored(NewMessage message) {
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         long sequence = store.lastOf(message.subject, message.subjectOffset, message.subjectLength);
         return store.read(sequence, last)
                 ? CounterRule.total(last.buffer(), last.payloadOffset(), last.payloadLength())

@@ -43,16 +43,16 @@ public final class PublishChecks {
     public static final int HEADERS_MAX = 65_535;
     private static final ApiError NONE = new ApiError(0, 0, "");
 
-    private final StreamContext stream;
+    private final StreamContext context;
     private final byte[] streamName;
     private final CounterRule counter;
     private final StoredMessage first = new StoredMessage();
     private ApiError error = NONE;
 
-    public PublishChecks(StreamContext stream) {
-        this.stream = stream;
-        this.streamName = stream.config().name().getBytes(StandardCharsets.UTF_8);
-        this.counter = new CounterRule(stream);
+    public PublishChecks(StreamContext context) {
+        this.context = context;
+        this.streamName = context.config().name().getBytes(StandardCharsets.UTF_8);
+        this.counter = new CounterRule(context);
     }
 
     /** Why the last message was refused. */
@@ -71,7 +71,7 @@ public final class PublishChecks {
 
     /** All checks for a message that stands for itself. */
     public Verdict check(IncomingMessage incoming) {
-        StreamConfig config = stream.config();
+        StreamConfig config = context.config();
         NewMessage message = incoming.message();
         long size = size(message);
         if (config.storage() == StorageType.FILE && size > RECORD_MAX) {
@@ -117,7 +117,7 @@ public final class PublishChecks {
     }
 
     private long size(NewMessage message) {
-        return stream.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
+        return context.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
     }
 
     private @Nullable ApiError expectations(IncomingMessage incoming, StreamConfig config) {
@@ -137,7 +137,7 @@ public final class PublishChecks {
         }
         refusal = expectedSequences(incoming);
         if (refusal == null && !incoming.isSourced()) {
-            refusal = stream.schedules().check(incoming);
+            refusal = context.schedules().check(incoming);
             if (refusal == null && headers.hasValue(PublishHeader.STREAM_SOURCE)) {
                 refusal = JetStreamError.MESSAGE_SOURCE_HEADER_NOT_ALLOWED.toError();
             }
@@ -155,7 +155,7 @@ public final class PublishChecks {
         } else if (headers.hasValue(PublishHeader.EXPECTED_LAST_SUBJECT_SEQUENCE_SUBJECT)) {
             return JetStreamError.STREAM_EXPECTED_LAST_SEQ_PER_SUBJECT_INVALID.toError();
         }
-        long last = stream.store().lastSequence();
+        long last = context.store().lastSequence();
         if (headers.hasValue(PublishHeader.EXPECTED_LAST_SEQUENCE)
                 && headers.number(PublishHeader.EXPECTED_LAST_SEQUENCE) != last) {
             return JetStreamError.STREAM_WRONG_LAST_SEQUENCE.with(last);
@@ -164,7 +164,7 @@ public final class PublishChecks {
     }
 
     public long lastOfExpectedSubject(IncomingMessage incoming) {
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         PublishHeaders headers = incoming.headers();
         NewMessage message = incoming.message();
         if (!headers.hasValue(PublishHeader.EXPECTED_LAST_SUBJECT_SEQUENCE_SUBJECT)) {
@@ -178,7 +178,7 @@ public final class PublishChecks {
 
     private boolean isDuplicate(IncomingMessage incoming, StreamConfig config) {
         PublishHeaders headers = incoming.headers();
-        MessageIds ids = stream.ids();
+        MessageIds ids = context.ids();
         if (!ids.isOn() || !headers.hasValue(PublishHeader.MSG_ID) || config.mirror() != null) {
             return false;
         }
@@ -190,7 +190,7 @@ public final class PublishChecks {
     private @Nullable ApiError lastIdAndRollup(IncomingMessage incoming, StreamConfig config) {
         PublishHeaders headers = incoming.headers();
         if (headers.hasValue(PublishHeader.EXPECTED_LAST_MSG_ID)) {
-            byte[] last = stream.ids().last();
+            byte[] last = context.ids().last();
             if (!headers.is(PublishHeader.EXPECTED_LAST_MSG_ID, last)) {
                 return JetStreamError.STREAM_WRONG_LAST_MSG_ID.with(new String(last, StandardCharsets.UTF_8));
             }
@@ -219,12 +219,12 @@ public final class PublishChecks {
     /** The checks of limits. */
     private Verdict space(IncomingMessage incoming, StreamConfig config, long size) {
         NewMessage message = incoming.message();
-        StreamHost.Refusal noSpace = stream.usage().spaceFor(size);
+        StreamHost.Refusal noSpace = context.usage().spaceFor(size);
         if (noSpace == StreamHost.Refusal.SERVER) {
             return refuse(noSpace.error());
         }
         if (config.retention() == RetentionPolicy.INTEREST
-                && !stream.isWanted(message.subject, message.subjectOffset, message.subjectLength)) {
+                && !context.isWanted(message.subject, message.subjectOffset, message.subjectLength)) {
             return Verdict.SKIP;
         }
         if (noSpace != null) {
@@ -259,7 +259,7 @@ public final class PublishChecks {
 
     /** Why a stream that discards new messages has no place for this one, or null if it has. */
     private @Nullable String full(IncomingMessage incoming, StreamConfig config, long size) {
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         NewMessage message = incoming.message();
         boolean tooMany = config.maxMsgs() > 0 && store.messages() >= config.maxMsgs();
         boolean tooLarge = config.maxBytes() > 0 && store.bytes() + size > config.maxBytes();
@@ -279,7 +279,7 @@ public final class PublishChecks {
     }
 
     private long sizeOfFirst(NewMessage message) {
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         long sequence = store.firstOf(message.subject, message.subjectOffset, message.subjectLength);
         return store.read(sequence, first)
                 ? store.sizeOf(first.subjectLength(), first.headersLength(), first.payloadLength())

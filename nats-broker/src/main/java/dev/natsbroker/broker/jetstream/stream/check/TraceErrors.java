@@ -14,14 +14,14 @@ public final class TraceErrors {
     private TraceErrors() {}
 
     /** The text for the message that {@code checks} has just refused. */
-    public static String textOf(PublishChecks checks, IncomingMessage incoming, StreamContext stream) {
+    public static String textOf(PublishChecks checks, IncomingMessage incoming, StreamContext context) {
         ApiError error = checks.error();
         if (error.is(JetStreamError.STREAM_WRONG_LAST_SEQUENCE)) {
-            return wrongSequence(checks, incoming, stream);
+            return wrongSequence(checks, incoming, context);
         }
         if (error.is(JetStreamError.STREAM_WRONG_LAST_MSG_ID)) {
             return "last msgid mismatch: " + Subjects.quote(incoming.headers().text(PublishHeader.EXPECTED_LAST_MSG_ID))
-                    + " vs " + Subjects.quote(stream.ids().last());
+                    + " vs " + Subjects.quote(context.ids().last());
         }
         if (isAny(error, JetStreamError.STREAM_MESSAGE_EXCEEDS_MAXIMUM, JetStreamError.STREAM_HEADER_EXCEEDS_MAXIMUM)) {
             return "maximum payload exceeded";
@@ -47,7 +47,7 @@ public final class TraceErrors {
                 JetStreamError.STREAM_STORE_FAILED);
     }
 
-    private static String wrongSequence(PublishChecks checks, IncomingMessage incoming, StreamContext stream) {
+    private static String wrongSequence(PublishChecks checks, IncomingMessage incoming, StreamContext context) {
         PublishHeaders headers = incoming.headers();
         if (headers.hasValue(PublishHeader.EXPECTED_LAST_SUBJECT_SEQUENCE)) {
             long expected = headers.number(PublishHeader.EXPECTED_LAST_SUBJECT_SEQUENCE);
@@ -57,7 +57,7 @@ public final class TraceErrors {
             }
         }
         return "last sequence mismatch: " + Long.toUnsignedString(headers.number(PublishHeader.EXPECTED_LAST_SEQUENCE))
-                + " vs " + stream.store().lastSequence();
+                + " vs " + context.store().lastSequence();
     }
 
     private static boolean isAny(ApiError error, JetStreamError... kinds) {

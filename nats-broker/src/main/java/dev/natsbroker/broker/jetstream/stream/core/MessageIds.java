@@ -19,17 +19,17 @@ import org.jspecify.annotations.Nullable;
 public final class MessageIds {
     private static final long LEAST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final StreamContext stream;
+    private final StreamContext context;
     private final DedupeTable table;
     private long windowNanos;
     private byte[] last = new byte[64];
     private int lastLength;
     private Timers.@Nullable Timer timer;
 
-    public MessageIds(StreamContext stream) {
-        this.stream = stream;
-        this.table = stream.store().ids();
-        this.windowNanos = stream.config().duplicateWindowNanos();
+    public MessageIds(StreamContext context) {
+        this.context = context;
+        this.table = context.store().ids();
+        this.windowNanos = context.config().duplicateWindowNanos();
     }
 
     /** Whether duplicates are looked for. */
@@ -56,7 +56,7 @@ public final class MessageIds {
 
     /** The sequence that was stored with the message's id within the window, or 0. */
     public long find(PublishHeaders headers) {
-        expire(stream.times().now());
+        expire(context.times().now());
         return table.find(headers.bytes(), headers.start(PublishHeader.MSG_ID), headers.length(PublishHeader.MSG_ID));
     }
 
@@ -67,7 +67,7 @@ public final class MessageIds {
     }
 
     private long firstStoredAt() {
-        return stream.times().storedAt(table.firstSequence(), table.firstDateNanos());
+        return context.times().storedAt(table.firstSequence(), table.firstDateNanos());
     }
 
     /** A message was stored. */
@@ -81,7 +81,7 @@ public final class MessageIds {
         if (isOn()) {
             table.put(headers.bytes(), start, lastLength, sequence, dateNanos);
             if (timer == null) {
-                timer = stream.services().lane().timers().after(windowNanos, this::release);
+                timer = context.services().lane().timers().after(windowNanos, this::release);
             }
         }
     }
@@ -91,7 +91,7 @@ public final class MessageIds {
         int length = headers.length(PublishHeader.MSG_ID);
         if (length > 0 && isOn()) {
             int start = headers.start(PublishHeader.MSG_ID);
-            stream.store().logId(headers.bytes(), start, length, sequence, dateNanos);
+            context.store().logId(headers.bytes(), start, length, sequence, dateNanos);
         }
         stored(headers, sequence, dateNanos);
     }
@@ -112,23 +112,23 @@ public final class MessageIds {
     /** A stream to which nothing is published any more releases its ids, too. */
     private void release() {
         timer = null;
-        long now = stream.times().now();
+        long now = context.times().now();
         expire(now);
-        if (table.size() > 0 && !stream.isClosed()) {
+        if (table.size() > 0 && !context.isClosed()) {
             long delay = Math.max(LEAST_NANOS, firstStoredAt() + windowNanos - now);
-            timer = stream.services().lane().timers().after(delay, this::release);
+            timer = context.services().lane().timers().after(delay, this::release);
         }
     }
 
     /** Ends the timer. */
     public void stop() {
-        stream.services().lane().timers().cancel(timer);
+        context.services().lane().timers().cancel(timer);
         timer = null;
     }
 
     /** Goes on with the ids that the store has kept. */
     public void recover() {
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         if (isOn() && !store.hasAllIds()) {
             readMessages();
         }
@@ -152,8 +152,8 @@ public final class MessageIds {
 
     /** Adds the ids of stored messages to those that the store has kept: it was written before ids were kept, or restored. */
     private void readMessages() {
-        StreamStore store = stream.store();
-        MessageTimes times = stream.times();
+        StreamStore store = context.store();
+        MessageTimes times = context.times();
         // Collected apart: a read may fail, and must not cost the ids that are kept.
         DedupeTable all = new DedupeTable(ThreadLocalRandom.current().nextLong());
         long from = store.firstAtOrAfter(times.date(times.now() - windowNanos));
@@ -170,7 +170,7 @@ public final class MessageIds {
     }
 
     private void readMessages(long from, long to, DedupeTable into) {
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         StoredMessage message = new StoredMessage();
         long end = to + 1;
         for (long sequence = store.nextMatching(SubjectFilter.ALL, from);

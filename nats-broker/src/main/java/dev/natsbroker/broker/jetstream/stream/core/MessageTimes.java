@@ -24,7 +24,7 @@ public final class MessageTimes {
 
     private static final long GROUP_NANOS = TimeUnit.HOURS.toNanos(1);
 
-    private final StreamContext stream;
+    private final StreamContext context;
     private final BrokerClock clock;
     private final ClockWatch watch;
     private ClockSteps steps = new ClockSteps();
@@ -38,16 +38,16 @@ public final class MessageTimes {
     private long recoveredLast;
     private long recoveredAt;
 
-    public MessageTimes(StreamContext stream) {
-        this.stream = stream;
-        this.clock = stream.services().clock();
+    public MessageTimes(StreamContext context) {
+        this.context = context;
+        this.clock = context.services().clock();
         this.watch = new ClockWatch(clock);
         this.base = clock.epochNanos() - clock.nanoTime();
     }
 
     /** Goes on with the messages that are there, from an earlier life of the server. */
     public void recover() {
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         byte[] note = StreamNote.of(store).clock();
         recoveredLast = store.lastSequence();
         steps = ClockSteps.decode(note, recoveredLast + 1);
@@ -90,7 +90,7 @@ public final class MessageTimes {
     /** The wall clock was set: this is noted now, because a crash may come before the next message. */
     public void clockSet() {
         lookedAt = Long.MAX_VALUE;
-        stamp(stream.store().lastSequence() + 1);
+        stamp(context.store().lastSequence() + 1);
     }
 
     /** The message with {@code sequence}, the next one, comes with the date that another server gave it. */
@@ -104,16 +104,17 @@ public final class MessageTimes {
         long now = now();
         boolean ahead = dateNanos - difference > now + AHEAD_NANOS;
         if (difference != steps.lastDifference() || ahead != wasAhead || ahead && now > steps.lastLatest()) {
-            long maxAge = stream.config().maxAgeNanos();
+            long maxAge = context.config().maxAgeNanos();
             long group = maxAge > 0 ? Math.max(AHEAD_NANOS, maxAge / GROUPS) : GROUP_NANOS;
             step(sequence, ahead ? now + group : Long.MAX_VALUE);
         }
     }
 
     private void step(long sequence, long latest) {
-        steps.forgetBelow(Math.min(stream.store().firstSequence(), stream.ids().firstSequence()));
+        steps.forgetBelow(
+                Math.min(context.store().firstSequence(), context.ids().firstSequence()));
         steps.add(sequence, difference, latest);
-        StreamNote.of(stream.store()).withClock(steps.encode()).saveIn(stream.store());
+        StreamNote.of(context.store()).withClock(steps.encode()).saveIn(context.store());
     }
 
     /** The steady time at which a message was stored that carries {@code dateNanos}. */

@@ -18,7 +18,7 @@ public final class StreamCommit implements CommitQueue.Waiting {
     private static final ApiError FAILED = JetStreamError.STREAM_STORE_FAILED.with(
             "the store has failed and rejects every change until the server is restarted: see its log");
 
-    private final StreamContext stream;
+    private final StreamContext context;
     private final CommitQueue queue;
     private final PublishAcks acks;
     private final Duplicates duplicates = new Duplicates();
@@ -30,14 +30,14 @@ public final class StreamCommit implements CommitQueue.Waiting {
 
     private boolean signalled;
 
-    public StreamCommit(StreamContext stream) {
-        this.stream = stream;
-        this.queue = stream.services().commits();
-        this.acks = new PublishAcks(stream.host(), stream.config().name());
-        this.memory = stream.config().storage() == StorageType.MEMORY
-                && !stream.host().isReplicated();
-        this.async = stream.config().persistMode() == PersistMode.ASYNC;
-        this.committed = stream.store().lastSequence();
+    public StreamCommit(StreamContext context) {
+        this.context = context;
+        this.queue = context.services().commits();
+        this.acks = new PublishAcks(context.host(), context.config().name());
+        this.memory = context.config().storage() == StorageType.MEMORY
+                && !context.host().isReplicated();
+        this.async = context.config().persistMode() == PersistMode.ASYNC;
+        this.committed = context.store().lastSequence();
     }
 
     /** Up to where messages are durable. */
@@ -47,7 +47,7 @@ public final class StreamCommit implements CommitQueue.Waiting {
 
     /** {@code sequence} was given to a message; its publisher waits at the reply subject (length 0: nobody waits). */
     public void stored(long sequence, byte[] reply, int offset, int length) {
-        int waiting = stream.config().noAck() ? 0 : length;
+        int waiting = context.config().noAck() ? 0 : length;
         if (memory) {
             settleIfFirst(durable(sequence, reply, offset, waiting));
             return;
@@ -56,12 +56,12 @@ public final class StreamCommit implements CommitQueue.Waiting {
             acks.stored(sequence, reply, offset, waiting);
             waiting = 0;
         }
-        queue.await(stream.store().position(), this, sequence, reply, offset, waiting);
+        queue.await(context.store().position(), this, sequence, reply, offset, waiting);
     }
 
     /** The same with further fields in the acknowledgement, e.g. {@code ,"val":"3"}. */
     public void stored(long sequence, String furtherFields, byte[] reply, int offset, int length) {
-        if (length == 0 || stream.config().noAck()) {
+        if (length == 0 || context.config().noAck()) {
             stored(sequence, reply, offset, 0);
             return;
         }
@@ -75,7 +75,7 @@ public final class StreamCommit implements CommitQueue.Waiting {
      * no such care: the message that pushed others out is newer than they are, and is not shown either.
      */
     public void removed() {
-        removed = stream.store().position();
+        removed = context.store().position();
     }
 
     /** Whether a message that was found may be shown now: neither it nor the absence of another one can be undone by a crash. */
@@ -85,15 +85,15 @@ public final class StreamCommit implements CommitQueue.Waiting {
 
     /** Whether everything that was done with the stream is durable. */
     public boolean isCommitted() {
-        return memory || queue.hasReached(stream.store().position());
+        return memory || queue.hasReached(context.store().position());
     }
 
     /** The message was stored before, as {@code original}. */
     public void duplicate(long original, byte[] reply, int offset, int length) {
-        if (length == 0 || stream.config().noAck()) {
+        if (length == 0 || context.config().noAck()) {
             return;
         }
-        long position = stream.store().position();
+        long position = context.store().position();
         // A batch that did not fit leaves sequences after the last message: nothing may come that makes them durable.
         if (isSettled() || queue.isDurable(position)) {
             acks.duplicate(original, reply, offset, length);
@@ -107,7 +107,7 @@ public final class StreamCommit implements CommitQueue.Waiting {
      * reason, and what waits may wait for space itself.
      */
     public void refused(ApiError error, byte[] reply, int offset, int length) {
-        if (length == 0 || stream.config().noAck()) {
+        if (length == 0 || context.config().noAck()) {
             return;
         }
         if (isSettled() && queue.hasReached(removed) || error.is(JetStreamError.INSUFFICIENT_RESOURCES)) {
@@ -116,7 +116,7 @@ public final class StreamCommit implements CommitQueue.Waiting {
             byte[] copy = Arrays.copyOfRange(reply, offset, offset + length);
             whenDurable(
                     () -> acks.refused(error, copy, 0, copy.length),
-                    why -> acks.refused(stream.host().isReplicated() ? why : error, copy, 0, copy.length));
+                    why -> acks.refused(context.host().isReplicated() ? why : error, copy, 0, copy.length));
         }
     }
 
@@ -129,7 +129,7 @@ public final class StreamCommit implements CommitQueue.Waiting {
 
     /** The message has waited for the lane while the stream stopped. If this leader was deposed, the next one may have got it as well. */
     public void tooLate(byte[] reply, int offset, int length) {
-        if (length == 0 || stream.config().noAck()) {
+        if (length == 0 || context.config().noAck()) {
             return;
         }
         ApiError deposed = queue.failure();
@@ -142,7 +142,7 @@ public final class StreamCommit implements CommitQueue.Waiting {
 
     /** Acknowledges {@code sequence} with further fields, once all that was stored so far is durable. */
     public void answered(long sequence, String furtherFields, byte[] reply, int offset, int length) {
-        if (length > 0 && !stream.config().noAck()) {
+        if (length > 0 && !context.config().noAck()) {
             byte[] copy = Arrays.copyOfRange(reply, offset, offset + length);
             answerWhenDurable(() -> acks.stored(sequence, furtherFields, copy, 0, copy.length), copy);
         }
@@ -163,7 +163,7 @@ public final class StreamCommit implements CommitQueue.Waiting {
 
     /** The message waits for the commit of its batch: an empty answer. */
     public void taken(byte[] reply, int offset, int length) {
-        if (length > 0 && !stream.config().noAck()) {
+        if (length > 0 && !context.config().noAck()) {
             acks.send(PublishAcks.NO_REPLY, PublishAcks.NO_REPLY, reply, offset, length);
         }
     }
@@ -178,7 +178,7 @@ public final class StreamCommit implements CommitQueue.Waiting {
         if (memory) {
             answer.run();
         } else {
-            queue.await(stream.store().position(), answer, onFailure);
+            queue.await(context.store().position(), answer, onFailure);
         }
     }
 
@@ -190,7 +190,7 @@ public final class StreamCommit implements CommitQueue.Waiting {
     public <T> CompletableFuture<T> whenDurable(T value) {
         return memory
                 ? CompletableFuture.completedFuture(value)
-                : queue.future(stream.store().position(), value);
+                : queue.future(context.store().position(), value);
     }
 
     /** What is answered when the store has failed. */
@@ -200,7 +200,7 @@ public final class StreamCommit implements CommitQueue.Waiting {
     }
 
     private boolean isSettled() {
-        return memory || async || committed >= stream.store().lastSequence();
+        return memory || async || committed >= context.store().lastSequence();
     }
 
     @Override
@@ -235,7 +235,7 @@ public final class StreamCommit implements CommitQueue.Waiting {
     @Override
     public void settled() {
         signalled = false;
-        stream.settled(committed);
+        context.settled(committed);
     }
 
     private final class Duplicates implements CommitQueue.Waiting {

@@ -26,9 +26,9 @@ public final class StreamPurges {
         private final long emptyBelow;
 
         Running(byte[] filter, long below, long keep) {
-            this.purge = stream.store().beginPurge(filter, below, keep);
+            this.purge = context.store().beginPurge(filter, below, keep);
             boolean isAll = filter.length == 1 && filter[0] == '>' && keep == 0;
-            this.emptyBelow = isAll ? Math.min(below, stream.store().lastSequence() + 1) : 0;
+            this.emptyBelow = isAll ? Math.min(below, context.store().lastSequence() + 1) : 0;
         }
 
         @Override
@@ -38,8 +38,8 @@ public final class StreamPurges {
             }
             try {
                 int left = purge.step(work);
-                stream.usage().flush();
-                stream.commit().removed();
+                context.usage().flush();
+                context.commit().removed();
                 if (left > 0) {
                     running.remove(this);
                     told.thenRun(() -> complete(purge.removed()));
@@ -47,7 +47,7 @@ public final class StreamPurges {
                 return left;
             } catch (RuntimeException | Error e) {
                 running.remove(this);
-                completeExceptionally(stream.store().hasFailed() ? new JetStreamException(stream.storeFailure()) : e);
+                completeExceptionally(context.store().hasFailed() ? new JetStreamException(context.storeFailure()) : e);
                 return work;
             }
         }
@@ -56,13 +56,13 @@ public final class StreamPurges {
     /** To count the messages of so many subjects is a unit of work. */
     private static final int SUBJECTS_OF_A_UNIT = 64;
 
-    private final StreamContext stream;
+    private final StreamContext context;
     private final List<Running> running = new ArrayList<>();
     /** Done when all consumers know of the last purge. */
     private CompletableFuture<Void> told = CompletableFuture.completedFuture(null);
 
-    public StreamPurges(StreamContext stream) {
-        this.stream = stream;
+    public StreamPurges(StreamContext context) {
+        this.context = context;
     }
 
     /**
@@ -72,24 +72,24 @@ public final class StreamPurges {
     public CompletableFuture<Long> begin(byte[] filter, long below, long keep) {
         Running purge = new Running(filter, below, keep);
         running.add(purge);
-        stream.services().work().begin(purge);
+        context.services().work().begin(purge);
         return purge;
     }
 
     /** The same for all messages that there are. */
     public void beginAll() {
-        begin(EVERYTHING, stream.store().lastSequence() + 1, 0);
+        begin(EVERYTHING, context.store().lastSequence() + 1, 0);
     }
 
     /** Tells the consumers of a purge that is done, in steps: each of them counts again what is left for it. */
     public void tell(byte[] filter, long from, long to) {
-        StreamStore store = stream.store();
-        List<StreamListener> listeners = List.copyOf(stream.listeners());
+        StreamStore store = context.store();
+        List<StreamListener> listeners = List.copyOf(context.listeners());
         int cost = 1 + (int) Math.min(IncrementalTasks.TURN, store.subjectCount() / SUBJECTS_OF_A_UNIT);
         CompletableFuture<Void> done = new CompletableFuture<>();
         told = done;
         int[] next = {0};
-        stream.services().work().begin(work -> {
+        context.services().work().begin(work -> {
             int left = work;
             boolean isMore = false;
             try {

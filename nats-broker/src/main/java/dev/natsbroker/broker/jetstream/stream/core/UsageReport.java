@@ -10,48 +10,48 @@ import org.jspecify.annotations.Nullable;
 public final class UsageReport {
     private static final long STEP_BYTES = 64 << 10;
 
-    private final StreamContext stream;
+    private final StreamContext context;
     private final boolean memory;
     private long reported;
     private boolean isReleased;
 
-    public UsageReport(StreamContext stream) {
-        this.stream = stream;
-        this.memory = stream.config().storage() == StorageType.MEMORY;
+    public UsageReport(StreamContext context) {
+        this.context = context;
+        this.memory = context.config().storage() == StorageType.MEMORY;
     }
 
     /** Why there is no space for {@code bytes} more, or null if there is. */
     public StreamHost.@Nullable Refusal spaceFor(long bytes) {
-        return stream.host().spaceFor(memory, stream.store().bytes() - reported + bytes);
+        return context.host().spaceFor(memory, context.store().bytes() - reported + bytes);
     }
 
     /** Something was stored. */
     public void grown() {
-        if (stream.store().bytes() - reported >= STEP_BYTES) {
+        if (context.store().bytes() - reported >= STEP_BYTES) {
             flush();
         }
     }
 
     /** Something was removed. */
     public void shrunk() {
-        if (reported - stream.store().bytes() >= STEP_BYTES) {
+        if (reported - context.store().bytes() >= STEP_BYTES) {
             flush();
         }
     }
 
     /** Reports what has changed. */
     public void flush() {
-        long change = stream.store().bytes() - reported;
+        long change = context.store().bytes() - reported;
         if (change != 0 && !isReleased) {
             reported += change;
-            stream.host().addUsage(memory, change);
+            context.host().addUsage(memory, change);
         }
     }
 
     /** The stream is gone, or has stopped here. What is committed after that does not count it again. */
     public void release() {
         isReleased = true;
-        stream.host().addUsage(memory, -reported);
+        context.host().addUsage(memory, -reported);
         reported = 0;
     }
 }

@@ -29,28 +29,28 @@ final class MirrorLink extends OriginLink {
 
     private final IncomingMessage incoming = new IncomingMessage();
 
-    MirrorLink(StreamContext stream, StreamSource source) {
-        super(stream, source);
+    MirrorLink(StreamContext context, StreamSource source) {
+        super(context, source);
     }
 
     @Override
     String consumerName() {
-        return "JS_MIRROR_" + nameHash(stream);
+        return "JS_MIRROR_" + nameHash(context);
     }
 
     /** The same for all consumers of one stream. */
-    static String nameHash(StreamContext stream) {
-        String domain = stream.host().domain();
+    static String nameHash(StreamContext context) {
+        String domain = context.host().domain();
         return ShortHash.of(
-                stream.config().name() + ' ' + stream.host().account() + (domain == null ? "" : ' ' + domain));
+                context.config().name() + ' ' + context.host().account() + (domain == null ? "" : ' ' + domain));
     }
 
     /** Who is behind a consumer, for people that look at it. */
-    static Map<String, String> metadata(StreamContext stream, String kind) {
+    static Map<String, String> metadata(StreamContext context, String kind) {
         Map<String, String> metadata = new HashMap<>();
-        metadata.put("_nats." + kind + ".stream", stream.config().name());
-        metadata.put("_nats." + kind + ".acc", stream.host().account());
-        String domain = stream.host().domain();
+        metadata.put("_nats." + kind + ".stream", context.config().name());
+        metadata.put("_nats." + kind + ".acc", context.host().account());
+        String domain = context.host().domain();
         if (domain != null) {
             metadata.put("_nats." + kind + ".domain", domain);
         }
@@ -61,8 +61,8 @@ final class MirrorLink extends OriginLink {
     OriginRequest request() {
         String deliver = OriginRequest.deliverSubject(source, "M", names);
         ConsumerConfigBuilder config =
-                OriginRequest.consumer(source, consumerName(), deliver, metadata(stream, "mirror"));
-        StreamStore store = stream.store();
+                OriginRequest.consumer(source, consumerName(), deliver, metadata(context, "mirror"));
+        StreamStore store = context.store();
         originSequence = store.lastSequence();
         boolean isNew = store.messages() == 0 && store.lastSequence() == 0;
         long start = isNew ? source.optStartSeq() : store.lastSequence() + 1;
@@ -78,7 +78,7 @@ final class MirrorLink extends OriginLink {
 
     @Override
     boolean connected(OriginAnswer answer, String identity) {
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         long delivered = answer.deliveredSequence();
         if (delivered > store.lastSequence()) {
             try {
@@ -86,7 +86,7 @@ final class MirrorLink extends OriginLink {
             } catch (StoreFullException e) {
                 return false;
             }
-            stream.commit().advanced(delivered);
+            context.commit().advanced(delivered);
         }
         originSequence = store.lastSequence();
         return true;
@@ -105,14 +105,14 @@ final class MirrorLink extends OriginLink {
         }
         incoming.takeCopy(message);
         stripHeaders(incoming);
-        transforms.apply(incoming.message(), stream.services().random());
+        transforms.apply(incoming.message(), context.services().random());
         StreamHost.Refusal noSpace = spaceFor(incoming.message());
         if (noSpace != null) {
             failed(noSpace.error().toError());
             return false;
         }
         try {
-            stream.ingest().append(sequence, delivery.timeNanos(), incoming);
+            context.ingest().append(sequence, delivery.timeNanos(), incoming);
         } catch (StoreFullException e) {
             return false;
         }
@@ -123,10 +123,10 @@ final class MirrorLink extends OriginLink {
 
     /** Why account or server cannot take the copy; null if they can. A mirror that is at its {@code max_bytes} makes room by itself. */
     private StreamHost.@Nullable Refusal spaceFor(NewMessage message) {
-        long size = stream.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
-        StreamHost.Refusal refusal = stream.usage().spaceFor(size);
-        long max = stream.config().maxBytes();
-        boolean displaces = max > 0 && stream.store().bytes() + size > max;
+        long size = context.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
+        StreamHost.Refusal refusal = context.usage().spaceFor(size);
+        long max = context.config().maxBytes();
+        boolean displaces = max > 0 && context.store().bytes() + size > max;
         return displaces && refusal != StreamHost.Refusal.NO_TIER ? null : refusal;
     }
 
@@ -149,7 +149,7 @@ final class MirrorLink extends OriginLink {
     @Override
     void caughtUpTo(long pending) {
         if (pending < CAUGHT_UP) {
-            stream.mirrorCaughtUp();
+            context.mirrorCaughtUp();
         }
     }
 

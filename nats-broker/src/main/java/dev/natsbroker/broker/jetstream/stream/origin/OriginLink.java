@@ -36,7 +36,7 @@ abstract class OriginLink {
     private static final long JITTER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final byte[] NO_CONSUMER = {};
 
-    final StreamContext stream;
+    final StreamContext context;
     final StreamSource source;
     final OriginTransforms transforms;
     final Nuid names;
@@ -65,12 +65,12 @@ abstract class OriginLink {
     private Timers.@Nullable Timer health;
     private boolean stopped;
 
-    OriginLink(StreamContext stream, StreamSource source) {
-        this.stream = stream;
+    OriginLink(StreamContext context, StreamSource source) {
+        this.context = context;
         this.source = source;
         this.transforms = new OriginTransforms(source);
-        this.names = new Nuid(stream.services().random());
-        stream.services().work().begin(transforms);
+        this.names = new Nuid(context.services().random());
+        context.services().work().begin(transforms);
     }
 
     /** What to ask the origin for now. */
@@ -101,13 +101,13 @@ abstract class OriginLink {
             delay = Math.max(0, RETRY_NANOS - (now() - askedNanos));
         }
         delay += Math.min(BACKOFF_NANOS * fails, BACKOFF_MAX_NANOS);
-        delay += JITTER_NANOS + stream.services().random().nextLong(JITTER_NANOS);
+        delay += JITTER_NANOS + context.services().random().nextLong(JITTER_NANOS);
         setup = timers().after(delay, this::connect);
     }
 
     private void connect() {
         disconnect();
-        if (stopped || !stream.isActive()) {
+        if (stopped || !context.isActive()) {
             return;
         }
         asked = true;
@@ -119,8 +119,8 @@ abstract class OriginLink {
     private void ask(OriginRequest request) {
         asking = request;
         String replySubject = "$JSC.R." + names.nextConsumerName();
-        answers = stream.host().subscribe(replySubject, null, answer -> answered(request, answer));
-        int receivers = publish(request.write(stream.host().outbound(), replySubject));
+        answers = context.host().subscribe(replySubject, null, answer -> answered(request, answer));
+        int receivers = publish(request.write(context.host().outbound(), replySubject));
         long timeout = request.isDurable() ? DURABLE_ANSWER_NANOS : ANSWER_NANOS;
         // Without anybody who could answer, there is nothing to wait for: the API may not be there yet.
         answerTimeout = timers().after(receivers == 0 ? 0 : timeout, () -> timedOut(request, receivers > 0));
@@ -133,7 +133,7 @@ abstract class OriginLink {
             connectSoon();
             StreamConsumerSource durable = source.consumer();
             if (durable != null) {
-                deliveries = stream.host().subscribe(durable.deliverSubject(), null, message -> probed());
+                deliveries = context.host().subscribe(durable.deliverSubject(), null, message -> probed());
             }
         }
     }
@@ -206,7 +206,7 @@ abstract class OriginLink {
         }
         byte[] own = consumer;
         deliveries =
-                stream.host().subscribe(subject, null, stream.host().withinShare(message -> received(own, message)));
+                context.host().subscribe(subject, null, context.host().withinShare(message -> received(own, message)));
         health = timers().after(OriginRequest.STALLED_NANOS, this::checkHealth);
     }
 
@@ -220,7 +220,7 @@ abstract class OriginLink {
     }
 
     private void received(byte[] own, Message message) {
-        if (own != consumer || !stream.isActive() || stream.store().hasFailed()) {
+        if (own != consumer || !context.isActive() || context.store().hasFailed()) {
             return; // of an earlier connection, or nothing can be stored
         }
         heardNanos = now();
@@ -251,7 +251,7 @@ abstract class OriginLink {
                             + originSequence + "\r\n\r\n")
                     .getBytes(StandardCharsets.US_ASCII);
             // It may stand for acknowledgements, so that the origin forgets what is not safe here yet.
-            stream.commit().whenDurable(() -> send(to, block));
+            context.commit().whenDurable(() -> send(to, block));
         } else if (status.lastDelivery() > 0 && status.lastDelivery() != deliverySequence) {
             retry();
         } else if (status.stalledReply().length > 0) {
@@ -260,7 +260,7 @@ abstract class OriginLink {
     }
 
     private void send(byte[] subject, byte[] block) {
-        publish(stream.host().outbound().to(subject).body(block, NO_CONSUMER));
+        publish(context.host().outbound().to(subject).body(block, NO_CONSUMER));
     }
 
     /** Any client may play the origin and name a subject in a header, and a stored configuration may be older than its checks. */
@@ -268,7 +268,7 @@ abstract class OriginLink {
         Message view = message.view();
         return Subjects.hasWhitespace(view.subjectBuffer(), view.subjectOffset(), view.subjectLength())
                 ? 0
-                : stream.host().publisher().publish(message);
+                : context.host().publisher().publish(message);
     }
 
     /** Ends the connection and makes another one, from the sequence after {@link #originSequence}. */
@@ -296,7 +296,7 @@ abstract class OriginLink {
 
     private @Nullable Subscription unsubscribed(@Nullable Subscription subscription) {
         if (subscription != null) {
-            stream.host().unsubscribe(subscription);
+            context.host().unsubscribe(subscription);
         }
         return null;
     }
@@ -327,10 +327,10 @@ abstract class OriginLink {
     }
 
     private Timers timers() {
-        return stream.services().lane().timers();
+        return context.services().lane().timers();
     }
 
     private long now() {
-        return stream.services().clock().nanoTime();
+        return context.services().clock().nanoTime();
     }
 }

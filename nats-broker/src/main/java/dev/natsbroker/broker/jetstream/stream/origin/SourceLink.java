@@ -40,8 +40,8 @@ final class SourceLink extends OriginLink {
     private boolean knowsPlace;
 
     /** @param isNamedTwice whether the configuration has more sources of the same stream */
-    SourceLink(StreamContext stream, StreamSource source, boolean isNamedTwice, SourcePositions places) {
-        super(stream, source);
+    SourceLink(StreamContext context, StreamSource source, boolean isNamedTwice, SourcePositions places) {
+        super(context, source);
         this.places = places;
         this.index = SourceHeader.indexOf(source);
         this.header = SourceHeader.streamOf(source) + ' ';
@@ -59,7 +59,7 @@ final class SourceLink extends OriginLink {
         if (kept != null) {
             resume(kept);
         }
-        knowsPlace = kept != null || stream.store().lastSequence() == 0;
+        knowsPlace = kept != null || context.store().lastSequence() == 0;
     }
 
     /** How far it has come, if that is known. */
@@ -88,7 +88,7 @@ final class SourceLink extends OriginLink {
 
     @Override
     String consumerName() {
-        String id = MirrorLink.nameHash(stream);
+        String id = MirrorLink.nameHash(context);
         return "JS_SRC_" + ShortHash.of(isNamedTwice ? id + ' ' + index : id);
     }
 
@@ -96,7 +96,7 @@ final class SourceLink extends OriginLink {
     OriginRequest request() {
         String deliver = OriginRequest.deliverSubject(source, "S", names);
         ConsumerConfigBuilder config =
-                OriginRequest.consumer(source, consumerName(), deliver, MirrorLink.metadata(stream, "src"));
+                OriginRequest.consumer(source, consumerName(), deliver, MirrorLink.metadata(context, "src"));
         startAt(config.deliverPolicy(DeliverPolicy.ALL));
         return new OriginRequest(source, config.build(), API_LEVEL, identity);
     }
@@ -111,7 +111,7 @@ final class SourceLink extends OriginLink {
             return;
         }
         // Without a message that says how far it had come, time tells what must have been here already.
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         Instant last =
                 knowsPlace || store.lastTimeNanos() == 0 ? null : Instant.ofEpochSecond(0, store.lastTimeNanos());
         Instant start = source.optStartTime();
@@ -127,13 +127,13 @@ final class SourceLink extends OriginLink {
     boolean connected(OriginAnswer answer, String newIdentity) {
         boolean isOther = !newIdentity.isEmpty() && !identity.isEmpty() && !identity.equals(newIdentity);
         if (recreated || isOther) {
-            stream.services()
+            context.services()
                     .log()
                     .write(
                             ServerLog.Level.WARN,
                             "JetStream source stream \"" + source.name() + "\" for stream '"
-                                    + stream.host().account() + " > "
-                                    + stream.config().name() + "' was recreated, resetting source state");
+                                    + context.host().account() + " > "
+                                    + context.config().name() + "' was recreated, resetting source state");
             originSequence = 0;
         }
         identity = newIdentity;
@@ -179,8 +179,8 @@ final class SourceLink extends OriginLink {
         incoming.rewrite(incoming.edit()
                 .remove(PublishHeader.STREAM_SOURCE.headerName())
                 .add(PublishHeader.STREAM_SOURCE.headerName(), headerOf(target, sequence)));
-        transforms.apply(target, stream.services().random());
-        Intake ingest = stream.ingest();
+        transforms.apply(target, context.services().random());
+        Intake ingest = context.ingest();
         ingest.transform(incoming);
         if (ingest.check(incoming) != null) {
             return false;

@@ -22,19 +22,19 @@ final class SourcePositions {
 
     private static final long DELAY_OF_MANY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    private final StreamContext stream;
+    private final StreamContext context;
     private final Collection<SourceLink> links;
     private final Runnable saving = this::saveIfDue;
     private boolean isDue;
 
     /** @param links a view of the stream's sources */
-    SourcePositions(StreamContext stream, Collection<SourceLink> links) {
-        this.stream = stream;
+    SourcePositions(StreamContext context, Collection<SourceLink> links) {
+        this.context = context;
         this.links = links;
     }
 
     private boolean areKept() {
-        return stream.config().retention() != RetentionPolicy.LIMITS;
+        return context.config().retention() != RetentionPolicy.LIMITS;
     }
 
     /** Gives new links the places that were kept for them. */
@@ -43,7 +43,7 @@ final class SourcePositions {
             return;
         }
         Map<String, SourceHeader> kept = new HashMap<>();
-        for (String line : StreamNote.of(stream.store()).sources().lines().toList()) {
+        for (String line : StreamNote.of(context.store()).sources().lines().toList()) {
             SourceHeader place = SourceHeader.parse(line);
             if (place != null) {
                 kept.put(place.index(), place);
@@ -59,9 +59,9 @@ final class SourcePositions {
         }
         isDue = true;
         if (links.size() <= FEW) {
-            stream.services().lane().execute(saving);
+            context.services().lane().execute(saving);
         } else {
-            stream.services().lane().timers().after(DELAY_OF_MANY_NANOS, saving);
+            context.services().lane().timers().after(DELAY_OF_MANY_NANOS, saving);
         }
     }
 
@@ -74,7 +74,7 @@ final class SourcePositions {
     /** Logs the places, if they have changed. */
     void save() {
         isDue = false;
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         String places = areKept()
                 ? links.stream()
                         .map(SourceLink::place)

@@ -17,7 +17,7 @@ import java.util.List;
 final class SourceScan {
     private static final int TURN = 1_024;
 
-    private final StreamContext stream;
+    private final StreamContext context;
     private final List<SourceLink> wanted;
     private final List<SourceLink> all;
     private final Runnable onEnd;
@@ -26,8 +26,8 @@ final class SourceScan {
     private SubjectFilter filter = SubjectFilter.ALL;
     private boolean cancelled;
 
-    SourceScan(StreamContext stream, List<SourceLink> links, Runnable onEnd) {
-        this.stream = stream;
+    SourceScan(StreamContext context, List<SourceLink> links, Runnable onEnd) {
+        this.context = context;
         this.all = List.copyOf(links);
         this.wanted = new ArrayList<>(links);
         this.onEnd = onEnd;
@@ -43,11 +43,11 @@ final class SourceScan {
 
     void start() {
         narrow();
-        turn(stream.store().lastSequence());
+        turn(context.store().lastSequence());
     }
 
     private void turn(long from) {
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         long sequence = from;
         for (int i = 0; i < TURN && !wanted.isEmpty() && !cancelled; i++) {
             sequence = sequence <= 0 ? 0 : store.lastMatching(filter, sequence);
@@ -60,7 +60,7 @@ final class SourceScan {
         }
         if (!wanted.isEmpty() && !cancelled) {
             long next = sequence;
-            stream.services().lane().executeNext(() -> turn(next));
+            context.services().lane().executeNext(() -> turn(next));
         } else if (!cancelled) {
             onEnd.run();
         }
@@ -94,7 +94,7 @@ final class SourceScan {
             subjects.addAll(subjectsOf(link.source));
         }
         // What rewrites subjects makes them unpredictable.
-        filter = stream.config().subjectTransform() != null ? SubjectFilter.ALL : SubjectFilter.of(subjects);
+        filter = context.config().subjectTransform() != null ? SubjectFilter.ALL : SubjectFilter.of(subjects);
     }
 
     private static List<String> subjectsOf(StreamSource source) {

@@ -15,28 +15,28 @@ import org.jspecify.annotations.Nullable;
 
 /** Where a stream gets messages from besides its subjects: the stream that it mirrors, or its sources. Owned by the lane. */
 public final class StreamOrigins {
-    private final StreamContext stream;
+    private final StreamContext context;
     private final Map<String, SourceLink> sources = new LinkedHashMap<>();
     private final List<SourceScan> scans = new ArrayList<>();
     private final SourcePositions places;
     private @Nullable MirrorLink mirror;
 
-    public StreamOrigins(StreamContext stream) {
-        this.stream = stream;
-        this.places = new SourcePositions(stream, sources.values());
+    public StreamOrigins(StreamContext context) {
+        this.context = context;
+        this.places = new SourcePositions(context, sources.values());
     }
 
     /** Connects to the origins of the configuration. */
     public void start() {
-        StreamSource origin = stream.config().mirror();
+        StreamSource origin = context.config().mirror();
         if (origin != null) {
             startMirror(origin);
         }
-        addSources(stream.config().sources());
+        addSources(context.config().sources());
     }
 
     private void startMirror(StreamSource origin) {
-        MirrorLink link = new MirrorLink(stream, origin);
+        MirrorLink link = new MirrorLink(context, origin);
         mirror = link;
         link.connectSoon();
     }
@@ -53,7 +53,7 @@ public final class StreamOrigins {
         for (StreamSource source : configured) {
             String index = SourceHeader.indexOf(source);
             if (!sources.containsKey(index)) {
-                SourceLink link = new SourceLink(stream, source, namedTwice.contains(source.name()), places);
+                SourceLink link = new SourceLink(context, source, namedTwice.contains(source.name()), places);
                 sources.put(index, link);
                 added.add(link);
             }
@@ -61,7 +61,7 @@ public final class StreamOrigins {
         if (!added.isEmpty()) {
             places.restore(added);
             places.moved();
-            SourceScan scan = new SourceScan(stream, added, () -> added.forEach(SourceLink::connectSoon));
+            SourceScan scan = new SourceScan(context, added, () -> added.forEach(SourceLink::connectSoon));
             scans.add(scan);
             scan.start();
         }
@@ -69,7 +69,7 @@ public final class StreamOrigins {
 
     /** The configuration has changed: connects to new origins, leaves those that are gone. */
     public void updated(StreamConfig before) {
-        StreamConfig config = stream.config();
+        StreamConfig config = context.config();
         MirrorLink link = mirror;
         if (link != null && !Objects.equals(before.mirror(), config.mirror())) {
             link.stop(true);

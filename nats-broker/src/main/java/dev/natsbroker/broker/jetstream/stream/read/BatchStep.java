@@ -10,7 +10,7 @@ final class BatchStep {
     private static final int MESSAGES_MAX = 256;
     private static final long BYTES_MAX = 256 << 10;
 
-    private final ReadableStream stream;
+    private final ReadableStream context;
     private final byte[] reply;
     private final long messagesMax;
     private final long bytesMax;
@@ -20,19 +20,19 @@ final class BatchStep {
     private long bytesBefore;
 
     /** @param messagesMax how many messages the batch may have */
-    BatchStep(ReadableStream stream, MessageGetRequest request, long messagesMax, byte[] reply) {
-        this.stream = stream;
+    BatchStep(ReadableStream context, MessageGetRequest request, long messagesMax, byte[] reply) {
+        this.context = context;
         this.reply = reply;
         this.messagesMax = messagesMax;
         this.bytesMax =
-                request.maxBytes() > 0 ? request.maxBytes() : stream.host().maxPending();
+                request.maxBytes() > 0 ? request.maxBytes() : context.host().maxPending();
     }
 
     /** Begins a step; returns whether anybody still listens. */
     boolean begin() {
         looks = 0;
         bytesBefore = bytes;
-        return stream.host().publisher().hasInterest(reply, 0, reply.length);
+        return context.host().publisher().hasInterest(reply, 0, reply.length);
     }
 
     /** Counts a look at a message, whether it is sent or not; returns whether the step has had its time. */

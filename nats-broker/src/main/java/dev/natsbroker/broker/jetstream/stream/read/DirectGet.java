@@ -40,16 +40,16 @@ public final class DirectGet {
     /** Tokens in front of the subject: {@code $JS.API.DIRECT.GET.<stream>}. */
     private static final int PREFIX_TOKENS = 5;
 
-    private final ReadableStream stream;
+    private final ReadableStream context;
     private final DirectReply replies;
     private final DirectGetBatch batches;
     private final StoredMessage stored = new StoredMessage();
     private final PublishHeaders headers = new PublishHeaders();
 
-    public DirectGet(ReadableStream stream) {
-        this.stream = stream;
-        this.replies = new DirectReply(stream);
-        this.batches = new DirectGetBatch(stream, replies);
+    public DirectGet(ReadableStream context) {
+        this.context = context;
+        this.replies = new DirectReply(context);
+        this.batches = new DirectGetBatch(context, replies);
     }
 
     /** Takes requests whose body says which message is requested. */
@@ -86,7 +86,7 @@ public final class DirectGet {
 
     private void single(MessageGetRequest request, Message message) {
         try {
-            send(read(stream.store(), request, stored), request.isWithoutHeaders(), message);
+            send(read(context.store(), request, stored), request.isWithoutHeaders(), message);
         } catch (MissingMessageException e) {
             status(NO_RESPONDERS, message);
         }
@@ -94,19 +94,19 @@ public final class DirectGet {
 
     /** Returns whether to answer. A request that has waited while the stream stopped here is left to the other replicas. */
     private boolean admit(Message message) {
-        if (message.hasReply() && !stream.isActive() && stream.host().isReplicated()) {
-            new HeldGet(stream.host(), requests(), message).passOn();
+        if (message.hasReply() && !context.isActive() && context.host().isReplicated()) {
+            new HeldGet(context.host(), requests(), message).passOn();
         }
-        return message.hasReply() && stream.isActive();
+        return message.hasReply() && context.isActive();
     }
 
     private void batch(MessageGetRequest request, Message message) {
         byte[] reply = replyOf(message);
-        long last = stream.store().lastSequence();
-        if (stream.isCommitted() || stream.store().isFull()) { // then nobody knows when the rest will be durable
-            batches.answer(request, Math.min(last, stream.committed()), reply);
+        long last = context.store().lastSequence();
+        if (context.isCommitted() || context.store().isFull()) { // then nobody knows when the rest will be durable
+            batches.answer(request, Math.min(last, context.committed()), reply);
         } else {
-            stream.whenDurable(() -> batches.answer(request, last, reply), why -> notDurable(reply));
+            context.whenDurable(() -> batches.answer(request, last, reply), why -> notDurable(reply));
         }
     }
 
@@ -141,7 +141,7 @@ public final class DirectGet {
         long tried = 0;
         long sequence = lastOf(subject, offset, length);
         while (sequence != tried) {
-            if (stream.store().read(sequence, stored)) {
+            if (context.store().read(sequence, stored)) {
                 return true;
             }
             tried = sequence;
@@ -162,7 +162,7 @@ public final class DirectGet {
     }
 
     private long lastOf(byte[] subject, int offset, int length) {
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         if (Subjects.isLiteral(subject, offset, length)) {
             return store.lastOf(subject, offset, length);
         }
@@ -213,22 +213,22 @@ public final class DirectGet {
     private void send(boolean found, boolean withoutHeaders, Message message) {
         if (!found) {
             notFound(message);
-        } else if (stream.isCommitted(stored.sequence())) {
+        } else if (context.isCommitted(stored.sequence())) {
             write(stored, withoutHeaders, message.buffer(), message.replyOffset(), message.replyLength());
         } else {
             byte[] reply = replyOf(message);
             StoredMessage copy = copyOf(stored);
-            stream.whenDurable(() -> write(copy, withoutHeaders, reply, 0, reply.length), why -> notDurable(reply));
+            context.whenDurable(() -> write(copy, withoutHeaders, reply, 0, reply.length), why -> notDurable(reply));
         }
     }
 
     /** The message may have been deleted just now, which a crash could undo. */
     private void notFound(Message message) {
-        if (stream.isCommitted()) {
+        if (context.isCommitted()) {
             status(NOT_FOUND, message);
         } else {
             byte[] reply = replyOf(message);
-            stream.whenDurable(() -> notFound(reply), why -> notDurable(reply));
+            context.whenDurable(() -> notFound(reply), why -> notDurable(reply));
         }
     }
 
@@ -258,7 +258,7 @@ public final class DirectGet {
 
     /** What was to be shown did not become durable here. Another replica may have it: then the client has to ask again. */
     private void notDurable(byte[] reply) {
-        replies.status(stream.host().isReplicated() ? NO_RESPONDERS : NOT_FOUND, reply, 0, reply.length);
+        replies.status(context.host().isReplicated() ? NO_RESPONDERS : NOT_FOUND, reply, 0, reply.length);
     }
 
     private void notFound(byte[] reply) {

@@ -23,13 +23,13 @@ final class DirectGetBatch {
 
     private record Pending(Answer answer, byte[] reply) {}
 
-    private final ReadableStream stream;
+    private final ReadableStream context;
     private final DirectReply replies;
     private final Deque<Pending> answers = new ArrayDeque<>();
     private boolean isGoingOn;
 
-    DirectGetBatch(ReadableStream stream, DirectReply replies) {
-        this.stream = stream;
+    DirectGetBatch(ReadableStream context, DirectReply replies) {
+        this.context = context;
         this.replies = replies;
     }
 
@@ -41,8 +41,8 @@ final class DirectGetBatch {
         }
         try {
             Answer answer = request.multiLast().isEmpty()
-                    ? new RangeAnswer(stream, replies, request, end, reply)
-                    : new LastMessagesAnswer(stream, replies, request, end, reply);
+                    ? new RangeAnswer(context, replies, request, end, reply)
+                    : new LastMessagesAnswer(context, replies, request, end, reply);
             answers.add(new Pending(answer, reply));
         } catch (MissingMessageException e) {
             refuse(reply);
@@ -54,8 +54,8 @@ final class DirectGetBatch {
 
     private void step() {
         isGoingOn = false;
-        if (!stream.isActive()) {
-            if (stream.host().isReplicated()) { // another replica can answer
+        if (!context.isActive()) {
+            if (context.host().isReplicated()) { // another replica can answer
                 answers.forEach(pending -> refuse(pending.reply));
             }
             answers.clear();
@@ -66,7 +66,7 @@ final class DirectGetBatch {
             answers.add(pending);
         }
         if (!answers.isEmpty()) {
-            goOn(stream.host().publisher().takeStallNanos());
+            goOn(context.host().publisher().takeStallNanos());
         }
     }
 
@@ -87,9 +87,9 @@ final class DirectGetBatch {
     private void goOn(long pauseNanos) {
         isGoingOn = true;
         if (pauseNanos > 0) {
-            stream.services().lane().timers().after(pauseNanos, this::step);
+            context.services().lane().timers().after(pauseNanos, this::step);
         } else {
-            stream.services().lane().executeNext(this::step);
+            context.services().lane().executeNext(this::step);
         }
     }
 }

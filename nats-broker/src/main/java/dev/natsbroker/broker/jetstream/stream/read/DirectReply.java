@@ -28,9 +28,9 @@ final class DirectReply {
     private final byte[] stream;
     private final TimeText time = new TimeText();
 
-    DirectReply(ReadableStream stream) {
-        this.host = stream.host();
-        this.stream = ascii("Nats-Stream: " + stream.config().name() + "\r\nNats-Subject: ");
+    DirectReply(ReadableStream context) {
+        this.host = context.host();
+        this.stream = ascii("Nats-Stream: " + context.config().name() + "\r\nNats-Subject: ");
     }
 
     /** One message. */

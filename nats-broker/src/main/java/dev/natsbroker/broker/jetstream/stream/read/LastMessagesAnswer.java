@@ -46,12 +46,12 @@ final class LastMessagesAnswer implements DirectGetBatch.Answer {
     private int next;
     private long last;
 
-    LastMessagesAnswer(ReadableStream stream, DirectReply replies, MessageGetRequest request, long end, byte[] reply) {
-        this.store = stream.store();
+    LastMessagesAnswer(ReadableStream context, DirectReply replies, MessageGetRequest request, long end, byte[] reply) {
+        this.store = context.store();
         this.replies = replies;
         this.request = request;
         this.reply = reply;
-        this.batch = new BatchStep(stream, request, request.batch() > 0 ? request.batch() : Long.MAX_VALUE, reply);
+        this.batch = new BatchStep(context, request, request.batch() > 0 ? request.batch() : Long.MAX_VALUE, reply);
         this.upTo = upTo(end);
         this.bound = Math.min(upTo, end);
         this.filter = SubjectFilter.of(request.multiLast());

@@ -21,14 +21,14 @@ final class RangeAnswer implements DirectGetBatch.Answer {
     private long pending;
     private long last;
 
-    RangeAnswer(ReadableStream stream, DirectReply replies, MessageGetRequest request, long end, byte[] reply) {
-        this.store = stream.store();
+    RangeAnswer(ReadableStream context, DirectReply replies, MessageGetRequest request, long end, byte[] reply) {
+        this.store = context.store();
         this.replies = replies;
         this.request = request;
         this.end = end;
         this.reply = reply;
         this.filter = SubjectFilter.of(request.nextBySubject());
-        this.batch = new BatchStep(stream, request, request.batch(), reply);
+        this.batch = new BatchStep(context, request, request.batch(), reply);
         this.next = Math.max(1, DirectGet.startOf(store, request));
         this.pending = countUpToEnd();
     }

@@ -25,12 +25,12 @@ public final class ScheduleChecks {
     private static final String SUBJECT_ROLLUP = "sub";
     private static final byte[] SUBJECT_ROLLUP_BYTES = SUBJECT_ROLLUP.getBytes(StandardCharsets.US_ASCII);
 
-    private final StreamContext stream;
+    private final StreamContext context;
     private final StoredMessage stored = new StoredMessage();
     private final PublishHeaders storedHeaders = new PublishHeaders();
 
-    public ScheduleChecks(StreamContext stream) {
-        this.stream = stream;
+    public ScheduleChecks(StreamContext context) {
+        this.context = context;
     }
 
     /** A subject as a key of {@code staged}: one character a byte. */
@@ -49,7 +49,7 @@ public final class ScheduleChecks {
         if (headers.isEmpty()) {
             return null;
         }
-        StreamConfig config = stream.config();
+        StreamConfig config = context.config();
         JetStreamError error = schedule(incoming, config);
         if (error == null) {
             error = scheduler(incoming, config, staged);
@@ -99,7 +99,7 @@ public final class ScheduleChecks {
             return null;
         }
         MessageSchedule schedule = parse(headers);
-        long now = stream.services().clock().epochNanos();
+        long now = context.services().clock().epochNanos();
         return schedule == null || schedule.repeats() && schedule.next(now, now) == MessageSchedule.NEVER
                 ? JetStreamError.MESSAGE_SCHEDULES_PATTERN_INVALID
                 : null;
@@ -192,7 +192,7 @@ public final class ScheduleChecks {
         if (schedule != null) {
             return !schedule;
         }
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         if (!store.read(store.lastOf(subject, 0, subject.length), stored)) {
             return false;
         }

@@ -36,7 +36,7 @@ public final class ScheduledMessages implements MessageSchedules {
     /** So many messages are read, or published, before others of the lane get a turn. */
     private static final int TURN = 1_024;
 
-    private final StreamContext stream;
+    private final StreamContext context;
     private final ScheduleChecks checks;
     private final ScheduledPublish publish;
     private final ScheduleTable table = new ScheduleTable();
@@ -50,11 +50,11 @@ public final class ScheduledMessages implements MessageSchedules {
     private boolean closed;
 
     /** The schedules of {@code stream}; to be installed before it starts. */
-    public ScheduledMessages(StreamContext stream) {
-        this.stream = stream;
-        this.checks = new ScheduleChecks(stream);
-        this.publish = new ScheduledPublish(stream);
-        this.watch = new ClockWatch(stream.services().clock());
+    public ScheduledMessages(StreamContext context) {
+        this.context = context;
+        this.checks = new ScheduleChecks(context);
+        this.publish = new ScheduledPublish(context);
+        this.watch = new ClockWatch(context.services().clock());
     }
 
     @Override
@@ -78,9 +78,9 @@ public final class ScheduledMessages implements MessageSchedules {
             return;
         }
         byte[] scheduler = from.copy(PublishHeader.SCHEDULER);
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         if (scheduler.length > 0 && store.countOf(scheduler, 0, scheduler.length) > 0) {
-            stream.purges().begin(scheduler, sequence + 1, 0);
+            context.purges().begin(scheduler, sequence + 1, 0);
         }
     }
 
@@ -149,15 +149,15 @@ public final class ScheduledMessages implements MessageSchedules {
 
     @Override
     public void recover() {
-        if (stream.config().allowMsgSchedules() && !recovered) {
+        if (context.config().allowMsgSchedules() && !recovered) {
             recovered = true;
-            scan(stream.store().firstSequence());
+            scan(context.store().firstSequence());
         }
     }
 
     /** Reads the stored messages in several turns of the lane; what is stored meanwhile knows better. */
     private void scan(long from) {
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         long sequence = closed ? 0 : store.nextMatching(SubjectFilter.ALL, from);
         for (int i = 0; sequence > 0 && i < TURN; i++) {
             if (store.read(sequence, message)) {
@@ -168,7 +168,7 @@ public final class ScheduledMessages implements MessageSchedules {
         scanning = sequence > 0;
         if (scanning) {
             long next = sequence;
-            stream.services().lane().executeNext(() -> scan(next));
+            context.services().lane().executeNext(() -> scan(next));
         } else {
             if (store.lastTimeNanos() > now()) {
                 clockSet(0); // the clock stands earlier than in the life before
@@ -218,7 +218,7 @@ public final class ScheduledMessages implements MessageSchedules {
     }
 
     private void stop() {
-        stream.services().lane().timers().cancel(timer);
+        context.services().lane().timers().cancel(timer);
         timer = null;
     }
 
@@ -228,15 +228,15 @@ public final class ScheduledMessages implements MessageSchedules {
         if (moved != 0) {
             clockSet(moved);
         }
-        return stream.services().clock().epochNanos();
+        return context.services().clock().epochNanos();
     }
 
     private void clockSet(long movedNanos) {
         StoredMessage stored = new StoredMessage();
         PublishHeaders of = new PublishHeaders();
-        long now = stream.services().clock().epochNanos();
+        long now = context.services().clock().epochNanos();
         for (ScheduleTable.Entry entry : table.all()) {
-            if (stream.store().read(entry.sequence(), stored)) {
+            if (context.store().read(entry.sequence(), stored)) {
                 of.scan(stored.buffer(), stored.headersOffset(), stored.headersLength());
                 MessageSchedule schedule = ScheduleChecks.parse(of);
                 if (schedule != null) {
@@ -254,12 +254,12 @@ public final class ScheduledMessages implements MessageSchedules {
         }
         stop();
         timerNanos = Math.max(first.dueNanos(), now + LEAST_NANOS);
-        timer = stream.services().lane().timers().towards(timerNanos, this::fire);
+        timer = context.services().lane().timers().towards(timerNanos, this::fire);
     }
 
     private void fire() {
         timer = null;
-        if (!stream.isActive()) {
+        if (!context.isActive()) {
             return;
         }
         for (ScheduleTable.Entry entry : due()) {

@@ -22,7 +22,7 @@ final class ScheduledPublish {
     private static final DateTimeFormatter LOCAL_TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ssXXX");
     private static final byte[] NOTHING = {};
 
-    private final StreamContext stream;
+    private final StreamContext context;
     private final StoredMessage schedule = new StoredMessage();
     private final StoredMessage source = new StoredMessage();
     private final PublishHeaders headers = new PublishHeaders();
@@ -30,20 +30,20 @@ final class ScheduledPublish {
     private final IncomingMessage incoming = new IncomingMessage();
     private final TimeText utc = new TimeText();
 
-    ScheduledPublish(StreamContext stream) {
-        this.stream = stream;
+    ScheduledPublish(StreamContext context) {
+        this.context = context;
     }
 
     /** Publishes; returns false if the message is no schedule any more. The stream's checks may still refuse what is published. */
     boolean publish(ScheduleTable.Entry entry) {
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         if (!store.read(entry.sequence(), schedule) || schedule.headersLength() == 0) {
             return false;
         }
         headers.scan(schedule.buffer(), schedule.headersOffset(), schedule.headersLength());
         MessageSchedule parsed = headers.hasValue(PublishHeader.SCHEDULE) ? ScheduleChecks.parse(headers) : null;
         byte[] target = headers.copy(PublishHeader.SCHEDULE_TARGET);
-        long now = stream.services().clock().epochNanos();
+        long now = context.services().clock().epochNanos();
         long next = parsed == null ? MessageSchedule.NEVER : parsed.next(entry.dueNanos(), now);
         // A schedule from an archive was never checked.
         boolean hasTarget = target.length > 0 && !Subjects.hasWhitespace(target, 0, target.length);
@@ -56,7 +56,7 @@ final class ScheduledPublish {
         byte[] payload = Arrays.copyOfRange(
                 content.buffer(), content.payloadOffset(), content.payloadOffset() + content.payloadLength());
         incoming.take(target, headerBlock, payload, true);
-        stream.ingest().publish(incoming);
+        context.ingest().publish(incoming);
         return true;
     }
 
