@@ -46,7 +46,7 @@ final class ConsumerContext {
         this.random = stream.services().random();
         this.nuid = new Nuid(random);
         this.config = config;
-        this.filter = stream.filterOf(config.filters());
+        this.filter = stream.filters().filterOf(config.filters());
     }
 
     ConsumerConfig config() {
@@ -58,7 +58,7 @@ final class ConsumerContext {
         boolean sameFilter = newConfig.filters().equals(config.filters());
         config = newConfig;
         if (!sameFilter) {
-            filter = stream.filterOf(newConfig.filters());
+            filter = stream.filters().filterOf(newConfig.filters());
         }
         return !sameFilter;
     }

@@ -23,7 +23,7 @@ final class StartPosition {
     void begin() {
         ConsumerState state = context.state;
         if (isLastPerSubject()) {
-            ReadyFilter ready = context.stream.readyLasts();
+            ReadyFilter ready = context.stream.filters().withLasts();
             long last = ready == null ? store.lastSequence() : ready.end();
             long[] list = ready == null ? lastOfSubjects(last) : ready.lasts();
             long first = list.length > 0 ? list[0] : last; // as the reference shows it
@@ -58,7 +58,7 @@ final class StartPosition {
 
     private long firstSequence() {
         ConsumerConfig config = context.config();
-        long first = Math.max(store.firstSequence(), context.stream.emptyBelow());
+        long first = Math.max(store.firstSequence(), context.stream.purges().emptyBelow());
         long afterLast = store.lastSequence() + 1;
         Instant time = config.optStartTime();
         long wanted = switch (config.deliverPolicy()) {

@@ -27,7 +27,6 @@ import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.store.memory.MemoryStreamStore;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.batch.BatchQuota;
-import dev.natsbroker.broker.jetstream.stream.batch.StreamBatches;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -173,8 +172,7 @@ final class LaneStores implements StreamStores {
         StreamConfig config = definition.config();
         storage.begin(config);
         AccountOnLane host = hostOf(storage, account, config, cluster);
-        Stream stream = new Stream(storage.shared(), host, config, definition.created(), storage.store());
-        stream.ingest().batches(new StreamBatches(stream, batches));
+        Stream stream = new Stream(storage.shared(), host, config, definition.created(), storage.store(), batches);
         placed.put(stream, storage);
         return stream;
     }

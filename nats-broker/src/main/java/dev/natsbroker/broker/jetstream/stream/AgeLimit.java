@@ -6,6 +6,10 @@ import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.core.MessageTimes;
+import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
+import dev.natsbroker.broker.jetstream.stream.core.StreamListeners;
+import dev.natsbroker.broker.jetstream.stream.core.UsageReport;
+import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.MessageTtl;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
@@ -22,6 +26,12 @@ import org.jspecify.annotations.Nullable;
  * lane, on whose timers it runs.
  */
 final class AgeLimit {
+    /** Replaces the expired last message of a subject by a delete marker. */
+    @FunctionalInterface
+    interface MarkerWriter {
+        void replace(long expired, IncomingMessage marker);
+    }
+
     /** Not more often, so that a steady stream of messages expires in groups. */
     private static final long LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -34,7 +44,11 @@ final class AgeLimit {
     private static final int GONE_MAX = 1_024;
     private static final byte[] KV_PURGE = "PURGE".getBytes(StandardCharsets.US_ASCII);
 
-    private final Stream stream;
+    private final StreamContext context;
+    private final MessageTimes times;
+    private final StreamListeners listeners;
+    private final UsageReport usage;
+    private final MarkerWriter markers;
     private final TtlDeadlines ttls = new TtlDeadlines();
 
     /** When messages go by age whose dates would hold up those after them. */
@@ -42,6 +56,7 @@ final class AgeLimit {
 
     private final StoredMessage message = new StoredMessage();
     private final PublishHeaders headers = new PublishHeaders();
+    private final IncomingMessage marker = new IncomingMessage();
     private Timers.@Nullable Timer timer;
     private long timerNanos;
     private boolean isExpiring;
@@ -49,21 +64,30 @@ final class AgeLimit {
     /** Messages below this sequence are gone, never expire by age, or are {@link #ahead}. */
     private long ageFrom;
 
-    AgeLimit(Stream stream) {
-        this.stream = stream;
+    AgeLimit(
+            StreamContext context,
+            MessageTimes times,
+            StreamListeners listeners,
+            UsageReport usage,
+            MarkerWriter markers) {
+        this.context = context;
+        this.times = times;
+        this.listeners = listeners;
+        this.usage = usage;
+        this.markers = markers;
     }
 
     /** A message was stored. What mirrors and sources bring may have a TTL that does not count here. */
     void stored(long sequence, long dateNanos, long ttlSeconds) {
         long deadline = Long.MAX_VALUE;
-        if (ttlSeconds > 0 && stream.config().allowMsgTtl()) {
-            deadline = MessageTtl.deadline(stream.times().storedAt(sequence, dateNanos), ttlSeconds);
+        if (ttlSeconds > 0 && context.config().allowMsgTtl()) {
+            deadline = MessageTtl.deadline(times.storedAt(sequence, dateNanos), ttlSeconds);
             ttls.add(sequence, deadline);
             forgetGone();
         }
-        long maxAge = stream.config().maxAgeNanos();
+        long maxAge = context.config().maxAgeNanos();
         if (timer == null && maxAge > 0) {
-            deadline = Math.min(deadline, MessageTimes.later(stream.times().storedAt(sequence, dateNanos), maxAge));
+            deadline = Math.min(deadline, MessageTimes.later(times.storedAt(sequence, dateNanos), maxAge));
         }
         if (deadline < Long.MAX_VALUE) {
             arm(deadline);
@@ -71,7 +95,7 @@ final class AgeLimit {
     }
 
     private void forgetGone() {
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         if (ttls.size() > 2 * store.messages() + GONE_MAX) {
             ttls.retain(store::has);
         }
@@ -79,7 +103,7 @@ final class AgeLimit {
 
     /** Finds the TTLs of stored messages and removes what is too old by now. */
     void recover() {
-        StreamConfig config = stream.config();
+        StreamConfig config = context.config();
         restartAges();
         if (config.allowMsgTtl()) {
             recoverTtls();
@@ -97,11 +121,11 @@ final class AgeLimit {
     /** Finds the TTLs of the messages that are there; what is stored meanwhile is known. Then removes what is too old. */
     private void recoverTtls() {
         ttls.clear();
-        long last = stream.store().lastSequence();
+        long last = context.store().lastSequence();
         long[] next = {1};
-        stream.services().work().begin(work -> {
+        context.services().work().begin(work -> {
             int left = work;
-            while (left > 0 && next[0] > 0 && !stream.isClosed()) {
+            while (left > 0 && next[0] > 0 && !context.isClosed()) {
                 next[0] = recoverTtl(next[0], last);
                 left -= COST;
             }
@@ -114,7 +138,7 @@ final class AgeLimit {
 
     /** Returns where to go on, 0 at the end. */
     private long recoverTtl(long from, long last) {
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         long sequence = store.nextMatching(SubjectFilter.ALL, from);
         if (sequence == 0 || sequence > last) {
             return 0;
@@ -129,7 +153,7 @@ final class AgeLimit {
     }
 
     private long storedAt(StoredMessage stored) {
-        return stream.times().storedAt(stored.sequence(), stored.timeNanos());
+        return times.storedAt(stored.sequence(), stored.timeNanos());
     }
 
     private long ttlOf(StoredMessage stored) {
@@ -142,7 +166,7 @@ final class AgeLimit {
 
     /** The configuration has changed. */
     void updated(StreamConfig before) {
-        StreamConfig config = stream.config();
+        StreamConfig config = context.config();
         restartAges();
         if (config.allowMsgTtl() && !before.allowMsgTtl()) {
             recoverTtls();
@@ -153,7 +177,7 @@ final class AgeLimit {
 
     /** Ends the timer. */
     void stop() {
-        stream.services().lane().timers().cancel(timer);
+        context.services().lane().timers().cancel(timer);
         timer = null;
     }
 
@@ -163,15 +187,15 @@ final class AgeLimit {
         }
         stop();
         timerNanos = deadlineNanos;
-        long delay = Math.max(LEAST_NANOS, deadlineNanos - stream.times().now());
-        timer = stream.services().lane().timers().after(delay, this::run);
+        long delay = Math.max(LEAST_NANOS, deadlineNanos - times.now());
+        timer = context.services().lane().timers().after(delay, this::run);
     }
 
     private void run() {
         stop();
         if (!isExpiring) {
             isExpiring = true;
-            stream.services().work().begin(this::expireSome);
+            context.services().work().begin(this::expireSome);
         }
     }
 
@@ -179,17 +203,17 @@ final class AgeLimit {
     private int expireSome(int work) {
         int left = work;
         try {
-            if (!stream.isClosed()) {
-                long now = stream.times().now();
+            if (!context.isClosed()) {
+                long now = times.now();
                 left = expireByAge(now, left);
                 left = expireByDeadline(ahead, now, left);
                 left = expireByDeadline(ttls, now, left);
-                stream.usage().flush();
+                usage.flush();
             }
         } finally {
             isExpiring = left == 0;
         }
-        if (left > 0 && !stream.isClosed()) {
+        if (left > 0 && !context.isClosed()) {
             arm(next());
         }
         return left;
@@ -202,8 +226,8 @@ final class AgeLimit {
 
     /** Points at the first message that can expire by age; returns when it does. */
     private long nextByAge() {
-        long maxAge = stream.config().maxAgeNanos();
-        StreamStore store = stream.store();
+        long maxAge = context.config().maxAgeNanos();
+        StreamStore store = context.store();
         if (maxAge <= 0 || store.messages() == 0) {
             return Long.MAX_VALUE;
         }
@@ -213,7 +237,7 @@ final class AgeLimit {
                 return Long.MAX_VALUE;
             }
             long deadline = MessageTimes.later(storedAt(message), maxAge);
-            if (!stream.times().wasAhead(sequence, message.timeNanos())) {
+            if (!times.wasAhead(sequence, message.timeNanos())) {
                 return deadline;
             }
             if (ttlOf(message) != MessageTtl.NEVER) {
@@ -225,7 +249,7 @@ final class AgeLimit {
     }
 
     private int expireByAge(long now, int work) {
-        for (int left = work; left > 0; left -= COST + stream.removalCost()) {
+        for (int left = work; left > 0; left -= COST + listeners.removalCost()) {
             if (nextByAge() > now) {
                 return left;
             }
@@ -242,11 +266,11 @@ final class AgeLimit {
     }
 
     private int expireByDeadline(TtlDeadlines deadlines, long now, int work) {
-        for (int left = work; left > 0; left -= COST + stream.removalCost()) {
+        for (int left = work; left > 0; left -= COST + listeners.removalCost()) {
             if (deadlines.next() > now) {
                 return left;
             }
-            if (stream.store().read(deadlines.poll(), message)) {
+            if (context.store().read(deadlines.poll(), message)) {
                 expire();
             }
         }
@@ -255,11 +279,11 @@ final class AgeLimit {
 
     /** Removes the message that {@link #message} shows. */
     private void expire() {
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         byte[] bytes = message.buffer();
         int start = message.subjectOffset();
         int length = message.subjectLength();
-        boolean marks = stream.config().subjectDeleteMarkerTtlNanos() > 0
+        boolean marks = context.config().subjectDeleteMarkerTtlNanos() > 0
                 && store.countOf(bytes, start, length) == 1
                 && !isMarker(message);
         if (marks) {
@@ -278,9 +302,11 @@ final class AgeLimit {
     }
 
     private void leaveMarker(long expired, byte[] subject) {
-        long seconds = TimeUnit.NANOSECONDS.toSeconds(stream.config().subjectDeleteMarkerTtlNanos());
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(context.config().subjectDeleteMarkerTtlNanos());
         String ttl = Durations.text(TimeUnit.SECONDS.toNanos(seconds));
         String block = "NATS/1.0\r\nNats-Marker-Reason: MaxAge\r\nNats-TTL: " + ttl + "\r\nNats-Rollup: sub\r\n\r\n";
-        stream.ingest().replaceByMarker(expired, subject, block.getBytes(StandardCharsets.UTF_8), seconds);
+        marker.take(subject, block.getBytes(StandardCharsets.UTF_8), new byte[0], true);
+        marker.ttlSeconds(seconds);
+        markers.replace(expired, marker);
     }
 }

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.stream;
 
-import dev.natsbroker.broker.jetstream.stream.core.ReadableStream;
+import dev.natsbroker.broker.jetstream.stream.core.CommitState;
+import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.jetstream.stream.read.DirectGet;
 import dev.natsbroker.broker.lane.LaneReceiver;
@@ -20,9 +21,9 @@ final class DirectSubscriptions {
     private final LaneReceiver lastBySubject;
     private final Map<String, List<Subscription>> byStream = new LinkedHashMap<>();
 
-    /** @param front gives what takes the requests in place of a receiver that would answer them at once */
-    DirectSubscriptions(ReadableStream context, UnaryOperator<LaneReceiver> front) {
-        DirectGet gets = new DirectGet(context);
+    /** @param front wraps the receivers of requests; a follower delays requests there */
+    DirectSubscriptions(StreamContext context, CommitState commits, UnaryOperator<LaneReceiver> front) {
+        DirectGet gets = new DirectGet(context, commits);
         this.host = context.host();
         this.requests = front.apply(gets.requests());
         this.lastBySubject = front.apply(gets.lastBySubject());

@@ -2,12 +2,14 @@ package dev.natsbroker.broker.jetstream.stream;
 
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.store.IncrementalTask;
-import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
-import dev.natsbroker.broker.jetstream.stream.core.StreamListener;
-import java.util.List;
+import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
+import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
+import dev.natsbroker.broker.jetstream.stream.core.StreamListeners;
+import dev.natsbroker.broker.jetstream.stream.core.StreamPurges;
+import dev.natsbroker.broker.jetstream.stream.core.UsageReport;
 import java.util.function.Predicate;
 
 /**
@@ -17,56 +19,37 @@ final class InterestRetention {
     /** What it costs to read a message and to ask a consumer, in the units of {@link IncrementalTask#step}. */
     private static final int COST = 4;
 
-    private final Stream stream;
+    private final StreamContext context;
+    private final StreamListeners listeners;
+    private final StreamPurges purges;
+    private final StreamCommit commit;
+    private final UsageReport usage;
     private final StoredMessage message = new StoredMessage();
 
-    /** The consumer that wanted a message last: it often wants the next one, too. */
-    private int lastWanting;
-
-    InterestRetention(Stream stream) {
-        this.stream = stream;
+    InterestRetention(
+            StreamContext context,
+            StreamListeners listeners,
+            StreamPurges purges,
+            StreamCommit commit,
+            UsageReport usage) {
+        this.context = context;
+        this.listeners = listeners;
+        this.purges = purges;
+        this.commit = commit;
+        this.usage = usage;
     }
 
-    /** Whether a consumer listens to this subject. */
-    public boolean isWanted(byte[] subject, int offset, int length) {
-        List<StreamListener> listeners = stream.listeners();
-        int hint = lastWanting;
-        if (hint < listeners.size() && listeners.get(hint).isInterestedIn(subject, offset, length)) {
-            return true;
-        }
-        for (int i = 0; i < listeners.size(); i++) {
-            if (listeners.get(i).isInterestedIn(subject, offset, length)) {
-                lastWanting = i;
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Whether a message is to be stored: in a stream with interest retention only if a consumer listens. */
-    boolean isWantedByPolicy(NewMessage target) {
-        return stream.config().retention() != RetentionPolicy.INTEREST
-                || isWanted(target.subject, target.subjectOffset, target.subjectLength);
-    }
-
-    /** A consumer does not need {@code sequence} any more. */
+    /** A consumer no longer needs {@code sequence}. Returns whether the message was removed. */
     boolean acknowledged(long sequence) {
-        return stream.config().retention() != RetentionPolicy.LIMITS
-                && stream.store().readSubject(sequence, message)
-                && !isNeeded(message)
-                && stream.store().remove(sequence, false);
-    }
-
-    private boolean isNeeded(StoredMessage stored) {
-        List<StreamListener> listeners = stream.listeners();
-        for (int i = 0; i < listeners.size(); i++) {
-            StreamListener listener = listeners.get(i);
-            if (listener.isInterestedIn(stored.buffer(), stored.subjectOffset(), stored.subjectLength())
-                    && listener.needs(stored.sequence())) {
-                return true;
-            }
+        boolean removed = context.config().retention() != RetentionPolicy.LIMITS
+                && context.store().readSubject(sequence, message)
+                && !listeners.needs(message)
+                && context.store().remove(sequence, false);
+        if (removed) {
+            usage.shrunk();
+            commit.removed();
         }
-        return false;
+        return removed;
     }
 
     /**
@@ -77,10 +60,10 @@ final class InterestRetention {
         if (!isOn()) {
             return;
         }
-        if (stream.listeners().isEmpty()) {
-            stream.purges().beginAll();
+        if (listeners.isEmpty()) {
+            purges.beginAll();
         } else {
-            beginSweep(filter, fromSequence, stream.store().lastSequence(), stored -> !isNeeded(stored));
+            beginSweep(filter, fromSequence, context.store().lastSequence(), stored -> !listeners.needs(stored));
         }
     }
 
@@ -89,46 +72,42 @@ final class InterestRetention {
      * in memory or its file is damaged: messages that no other one listens to stay for the application that creates it again.
      */
     void recover() {
-        if (!isOn() || stream.store().damage() != null) {
+        if (!isOn() || context.store().damage() != null) {
             return;
         }
-        if (stream.host().isReplicated()) {
+        if (context.host().isReplicated()) {
             interestLost(SubjectFilter.ALL, 0);
-        } else if (!stream.listeners().isEmpty()) {
-            long last = stream.listeners().stream()
-                    .mapToLong(StreamListener::delivered)
-                    .max()
-                    .orElseThrow();
+        } else if (!listeners.isEmpty()) {
             beginSweep(
                     SubjectFilter.ALL,
                     0,
-                    last,
-                    stored -> isWanted(stored.buffer(), stored.subjectOffset(), stored.subjectLength())
-                            && !isNeeded(stored));
+                    listeners.delivered(),
+                    stored -> listeners.isInterestedIn(stored.buffer(), stored.subjectOffset(), stored.subjectLength())
+                            && !listeners.needs(stored));
         }
     }
 
     private void beginSweep(SubjectFilter filter, long fromSequence, long last, Predicate<StoredMessage> isSpent) {
-        long[] next = {Math.max(fromSequence, stream.store().firstSequence())};
-        stream.services().work().begin(work -> {
+        long[] next = {Math.max(fromSequence, context.store().firstSequence())};
+        context.services().work().begin(work -> {
             int left = work;
             while (left > 0 && next[0] > 0 && isOn()) {
                 next[0] = sweep(filter, next[0], last, isSpent);
-                left -= COST + stream.removalCost();
+                left -= COST + listeners.removalCost();
             }
-            stream.usage().flush();
-            stream.commit().removed();
+            usage.flush();
+            commit.removed();
             return Math.max(0, left);
         });
     }
 
     private boolean isOn() {
-        return stream.config().retention() == RetentionPolicy.INTEREST && stream.isActive();
+        return context.config().retention() == RetentionPolicy.INTEREST && context.isActive();
     }
 
     /** Looks at one message; returns where to go on, 0 at the end. */
     private long sweep(SubjectFilter filter, long from, long last, Predicate<StoredMessage> isSpent) {
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         long sequence = store.nextMatching(filter, from);
         if (sequence == 0 || sequence > last) {
             return 0;

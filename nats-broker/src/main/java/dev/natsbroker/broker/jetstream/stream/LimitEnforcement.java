@@ -7,6 +7,9 @@ import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.core.IncrementalTasks;
+import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
+import dev.natsbroker.broker.jetstream.stream.core.StreamListeners;
+import dev.natsbroker.broker.jetstream.stream.core.UsageReport;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -25,17 +28,21 @@ final class LimitEnforcement {
     /** To remove messages here and there takes so much longer than to remove the oldest. */
     private static final int COST = 4;
 
-    private final Stream stream;
+    private final StreamContext context;
+    private final StreamListeners listeners;
+    private final UsageReport usage;
     private CompletableFuture<Void> enforced = CompletableFuture.completedFuture(null);
 
-    LimitEnforcement(Stream stream) {
-        this.stream = stream;
+    LimitEnforcement(StreamContext context, StreamListeners listeners, UsageReport usage) {
+        this.context = context;
+        this.listeners = listeners;
+        this.usage = usage;
     }
 
     /** A message was stored: its subject may have one too many, then the stream. */
     void stored(NewMessage message) {
-        long max = stream.config().maxMsgsPerSubject();
-        int most = enforced.isDone() ? AT_ONCE : TAKEN_ALONG * stream.removalCost();
+        long max = context.config().maxMsgsPerSubject();
+        int most = enforced.isDone() ? AT_ONCE : TAKEN_ALONG * listeners.removalCost();
         boolean isDone = max <= 0
                 || enforceSubject(max, message.subject, message.subjectOffset, message.subjectLength, most) > 0;
         isDone &= enforceTotals(most) > 0;
@@ -51,12 +58,12 @@ final class LimitEnforcement {
 
     private void begin(Enforcement work) {
         enforced = work.done;
-        stream.services().work().begin(work);
+        context.services().work().begin(work);
     }
 
     /** Returns what is left of {@code work}, 0 if there is more to do. */
     private int enforceSubject(long max, byte[] subject, int offset, int length, int work) {
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         int left = work;
         for (long excess = store.countOf(subject, offset, length) - max; excess > 0; excess--) {
             if (left <= 0) {
@@ -65,15 +72,15 @@ final class LimitEnforcement {
             if (!store.remove(store.firstOf(subject, offset, length), false)) {
                 break;
             }
-            left -= stream.removalCost();
+            left -= listeners.removalCost();
         }
         return Math.max(1, left);
     }
 
     /** The same for the whole stream. With discard new the totals are left as they are. */
     private int enforceTotals(int work) {
-        StreamConfig config = stream.config();
-        StreamStore store = stream.store();
+        StreamConfig config = context.config();
+        StreamStore store = context.store();
         int left = work;
         while (config.discard() == DiscardPolicy.OLD && isBeyond(config, store)) {
             if (left <= 0) {
@@ -82,7 +89,7 @@ final class LimitEnforcement {
             if (!store.remove(store.firstSequence(), false)) {
                 break;
             }
-            left -= stream.removalCost();
+            left -= listeners.removalCost();
         }
         return Math.max(1, left);
     }
@@ -95,7 +102,7 @@ final class LimitEnforcement {
 
     /** The configuration has changed. */
     void updated(StreamConfig before) {
-        long max = stream.config().maxMsgsPerSubject();
+        long max = context.config().maxMsgsPerSubject();
         begin(new Enforcement(max > 0 && (before.maxMsgsPerSubject() <= 0 || max < before.maxMsgsPerSubject())));
     }
 
@@ -104,11 +111,11 @@ final class LimitEnforcement {
      * what is stored next must not push out messages that would have stayed.
      */
     void recover() {
-        if (stream.config().maxMsgsPerSubject() > 0) {
+        if (context.config().maxMsgsPerSubject() > 0) {
             IncrementalTask.finish(new Subjects());
         }
         enforceTotals(Integer.MAX_VALUE);
-        stream.usage().flush();
+        usage.flush();
     }
 
     /** Removes what subjects have beyond their limit. */
@@ -138,7 +145,7 @@ final class LimitEnforcement {
         }
 
         private int trim(byte[] subject, int work) {
-            long max = stream.config().maxMsgsPerSubject();
+            long max = context.config().maxMsgsPerSubject();
             long left = max <= 0 ? work : enforceSubject(max, subject, 0, subject.length, work / COST + 1);
             return (int) Math.min(work, left * COST);
         }
@@ -146,8 +153,8 @@ final class LimitEnforcement {
         /** Looks at some subjects; returns the work. */
         private int look(int work) {
             int looks = Math.min(work, IncrementalTasks.TURN);
-            long max = stream.config().maxMsgsPerSubject();
-            next = stream.store()
+            long max = context.config().maxMsgsPerSubject();
+            next = context.store()
                     .subjects(SubjectFilter.ALL, next, looks, (subject, offset, length, count, first, last) -> {
                         if (count > max) {
                             beyond.add(Arrays.copyOfRange(subject, offset, offset + length));
@@ -173,10 +180,10 @@ final class LimitEnforcement {
         public int step(int work) {
             int left = work;
             try {
-                if (!stream.isClosed() && !stream.store().hasFailed()) {
+                if (!context.isClosed() && !context.store().hasFailed()) {
                     left = enforceTotals(work);
                     left = left > 0 && withSubjects ? subjects.step(left) : left;
-                    stream.usage().flush();
+                    usage.flush();
                 }
             } finally {
                 if (left > 0) {

@@ -1,7 +1,9 @@
 package dev.natsbroker.broker.jetstream.stream;
 
+import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.core.IncrementalTasks;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * {@link #sort}.
  */
 public final class ReadyFilter {
-    private final Stream stream;
+    private final ReadyFilters filters;
+    private final StreamStore store;
     private final List<String> names;
     private final SubjectFilter filter;
     private final int covered;
@@ -19,8 +22,15 @@ public final class ReadyFilter {
     private long[] sorted = {};
 
     /** @param covered see {@link dev.natsbroker.broker.jetstream.rules.ConsumerConfigRules#coveredFilter} */
-    ReadyFilter(Stream stream, List<String> names, SubjectFilter filter, int covered, @Nullable LastOfSubjects lasts) {
-        this.stream = stream;
+    ReadyFilter(
+            ReadyFilters filters,
+            StreamStore store,
+            List<String> names,
+            SubjectFilter filter,
+            int covered,
+            @Nullable LastOfSubjects lasts) {
+        this.filters = filters;
+        this.store = store;
         this.names = names;
         this.filter = filter;
         this.covered = covered;
@@ -42,16 +52,11 @@ public final class ReadyFilter {
 
     /** Runs {@code change}, in which the stream gives what is ready to the consumer. */
     public <T> T during(Supplier<T> change) {
-        stream.ready(this);
-        try {
-            return change.get();
-        } finally {
-            stream.ready(null);
-        }
+        return filters.during(this, change);
     }
 
-    boolean isOf(List<String> filters) {
-        return names.equals(filters);
+    boolean isOf(List<String> subjects) {
+        return names.equals(subjects);
     }
 
     public SubjectFilter filter() {
@@ -71,10 +76,10 @@ public final class ReadyFilter {
     public long[] lasts() {
         int count = 0;
         for (long sequence : sorted) {
-            if (stream.store().has(sequence)) {
+            if (store.has(sequence)) {
                 sorted[count++] = sequence;
             }
         }
-        return java.util.Arrays.copyOf(sorted, count);
+        return Arrays.copyOf(sorted, count);
     }
 }

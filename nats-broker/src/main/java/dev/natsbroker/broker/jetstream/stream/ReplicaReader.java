@@ -3,6 +3,8 @@ package dev.natsbroker.broker.jetstream.stream;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
+import dev.natsbroker.broker.jetstream.stream.core.CommitState;
+import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.jetstream.stream.read.HeldGet;
@@ -11,8 +13,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Answers direct gets from the store of a follower, which holds only what is committed. Owned by the lane. */
-public final class ReplicaReader extends HostedStream {
-
+public final class ReplicaReader implements CommitState {
+    private final StreamHost host;
+    private final StreamStore store;
     private final DirectSubscriptions direct;
     private final BooleanSupplier isStoreOpen;
 
@@ -24,16 +27,18 @@ public final class ReplicaReader extends HostedStream {
             StreamStore store,
             BooleanSupplier isStoreOpen,
             Consumer<HeldGet> holder) {
-        super(services, host, config, store);
+        this.host = host;
+        this.store = store;
         this.isStoreOpen = isStoreOpen;
-        this.direct = new DirectSubscriptions(this, receiver -> request -> {
+        StreamContext context = new StreamContext(services, host, config, store);
+        this.direct = new DirectSubscriptions(context, this, receiver -> request -> {
             if (request.hasReply()) {
                 holder.accept(new HeldGet(host, receiver, request));
             }
         });
     }
 
-    /** Joins those who answer for the stream with that name. */
+    /** Subscribes to the direct gets of the stream with that name. */
     public void answerFor(String name) {
         direct.answerFor(Set.of(name));
     }

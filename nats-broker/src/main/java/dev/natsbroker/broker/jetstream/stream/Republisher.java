@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.stream;
 
 import dev.natsbroker.broker.jetstream.model.Republish;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
+import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
+import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.HeaderBlock;
 import dev.natsbroker.broker.jetstream.stream.message.TimeText;
 import dev.natsbroker.broker.message.OutboundMessage;
@@ -13,17 +15,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Publishes stored messages once more under another subject, once they are durable (ADR-28). Owned by the lane. */
 final class Republisher {
-    private final Stream stream;
+    private final StreamContext context;
+    private final StreamCommit commit;
     private final TimeText time = new TimeText();
     private @Nullable SubjectTransform transform;
     private boolean headersOnly;
 
-    Republisher(Stream stream) {
-        this.stream = stream;
+    Republisher(StreamContext context, StreamCommit commit) {
+        this.context = context;
+        this.commit = commit;
     }
 
     void configure() {
-        Republish rule = stream.config().republish();
+        Republish rule = context.config().republish();
         transform = rule == null ? null : SubjectTransform.parse(orAll(rule.source()), orAll(rule.destination()));
         headersOnly = rule != null && rule.headersOnly();
     }
@@ -36,7 +40,7 @@ final class Republisher {
     long lastOfSubject(NewMessage message) {
         return transform == null
                 ? 0
-                : stream.store().lastOf(message.subject, message.subjectOffset, message.subjectLength);
+                : context.store().lastOf(message.subject, message.subjectOffset, message.subjectLength);
     }
 
     /** The message is stored, and stays. */
@@ -49,7 +53,7 @@ final class Republisher {
                 message.subject,
                 message.subjectOffset,
                 message.subjectLength,
-                stream.services().random());
+                context.services().random());
         if (!Subjects.isValidPublish(subject, 0, subject.length)) {
             return;
         }
@@ -58,19 +62,19 @@ final class Republisher {
                 ? new byte[0]
                 : Arrays.copyOfRange(
                         message.payload, message.payloadOffset, message.payloadOffset + message.payloadLength);
-        stream.commit().whenDurable(() -> send(subject, headers, payload));
+        commit.whenDurable(() -> send(subject, headers, payload));
     }
 
     private void send(byte[] subject, byte[] headers, byte[] payload) {
-        OutboundMessage outbound = stream.host().outbound();
+        OutboundMessage outbound = context.host().outbound();
         outbound.to(subject).body(headers, payload);
-        stream.host().publisher().publish(outbound);
+        context.host().publisher().publish(outbound);
     }
 
     private byte[] headers(NewMessage message, long lastOfSubject) {
         HeaderBlock block = new HeaderBlock()
                 .copy(message.headers, message.headersOffset, message.headersLength)
-                .add("Nats-Stream", stream.config().name())
+                .add("Nats-Stream", context.config().name())
                 .add("Nats-Subject", text(message.subject, message.subjectOffset, message.subjectLength))
                 .add("Nats-Sequence", Long.toString(message.sequence))
                 .add("Nats-Time-Stamp", time.format(message.timeNanos).toString())

@@ -1,97 +1,125 @@
 package dev.natsbroker.broker.jetstream.stream;
 
+import dev.natsbroker.broker.config.JetStreamBatchOptions;
 import dev.natsbroker.broker.jetstream.info.StreamSourceInfo;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.jetstream.rules.ConsumerConfigRules;
 import dev.natsbroker.broker.jetstream.store.RemovalListener;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.jetstream.stream.batch.BatchQuota;
+import dev.natsbroker.broker.jetstream.stream.batch.StreamBatches;
+import dev.natsbroker.broker.jetstream.stream.check.PublishChecks;
+import dev.natsbroker.broker.jetstream.stream.core.Intake;
 import dev.natsbroker.broker.jetstream.stream.core.MessageIds;
-import dev.natsbroker.broker.jetstream.stream.core.MessageSchedules;
 import dev.natsbroker.broker.jetstream.stream.core.MessageTimes;
 import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.jetstream.stream.core.StreamListener;
+import dev.natsbroker.broker.jetstream.stream.core.StreamListeners;
 import dev.natsbroker.broker.jetstream.stream.core.StreamPurges;
 import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.jetstream.stream.core.UsageReport;
+import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.origin.StreamOrigins;
-import dev.natsbroker.broker.jetstream.stream.read.DirectGet;
 import dev.natsbroker.broker.jetstream.stream.schedule.ScheduledMessages;
-import dev.natsbroker.broker.lane.LaneReceiver;
-import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.message.StreamOutcome;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream: takes what is published to its subjects, stores it, and tells its consumers and the publisher. Owned by its lane; all
- * methods are called there unless they say otherwise.
+ * One stream: stores what is published to its subjects, acknowledges it and notifies its consumers. This class connects the parts, and
+ * starts, updates and stops them in order. Owned by its lane; all methods are called there unless they say otherwise.
  *
- * <p>The parts: {@link Ingest} (from a message to a stored one), {@link StreamCommit} (what is answered when), {@link AgeLimit},
- * {@link InterestRetention}, {@link DirectGet}, and {@link StreamOperations} (what the API asks for).
+ * <pre>
+ *   subscriptions → receiver → batches ─┐
+ *                      └────────────────┼→ ingest → store → effects → commit → listeners (consumers)
+ *   origins, schedules, delete markers ─┘
+ * </pre>
  */
-public final class Stream extends HostedStream implements StreamContext, LaneReceiver {
-    private static final byte[] EVERYTHING = {'>'};
-    private static final int LISTENERS_OF_A_UNIT = 8;
-
-    private enum Phase {
-        NEW,
-        ACTIVE,
-        CLOSED
-    }
-
+public final class Stream {
     private final Instant created;
-    private final List<StreamListener> listeners = new ArrayList<>();
+    private final StreamContext context;
+    private final StreamListeners listeners = new StreamListeners();
+    private final ReadyFilters filters = new ReadyFilters();
     private final MessageTimes times;
     private final MessageIds ids;
     private final UsageReport usage;
-    private final StreamPurges purges;
     private final StreamCommit commit;
+    private final StreamPurges purges;
     private final InterestRetention retention;
     private final LimitEnforcement limits;
     private final AgeLimit age;
+    private final ScheduledMessages schedules;
     private final Ingest ingest;
+    private final StreamBatches batches;
+    private final PublishReceiver receiver;
     private final StreamSubscriptions subscriptions;
-    private final StreamOperations operations;
     private final StreamOrigins origins;
-    private final MessageSchedules schedules;
-    private @Nullable ReadyFilter ready;
-    private Phase phase = Phase.NEW;
+    private final StreamOperations operations;
 
-    /** A stream over {@code store}; takes nothing before {@link #start}. */
-    public Stream(StreamServices services, StreamHost host, StreamConfig config, Instant created, StreamStore store) {
-        super(services, host, config, store);
+    /** A stream over {@code store}, whose batches count against {@code quota}. It accepts no messages before {@link #start}. */
+    public Stream(
+            StreamServices services,
+            StreamHost host,
+            StreamConfig config,
+            Instant created,
+            StreamStore store,
+            BatchQuota quota) {
         this.created = created;
-        this.times = new MessageTimes(this);
-        this.ids = new MessageIds(this);
-        this.usage = new UsageReport(this);
-        this.purges = new StreamPurges(this);
-        this.commit = new StreamCommit(this);
-        this.retention = new InterestRetention(this);
-        this.limits = new LimitEnforcement(this);
-        this.age = new AgeLimit(this);
-        this.ingest = new Ingest(this);
-        this.schedules = new ScheduledMessages(this);
-        this.origins = new StreamOrigins(this);
-        this.subscriptions = new StreamSubscriptions(this);
-        this.operations = new StreamOperations(this);
+        this.context = new StreamContext(services, host, config, store);
+        this.times = new MessageTimes(context);
+        this.ids = new MessageIds(context, times);
+        this.usage = new UsageReport(context);
+        this.commit = new StreamCommit(context, usage, listeners);
+
+        this.purges = new StreamPurges(context, commit, usage, listeners);
+        this.retention = new InterestRetention(context, listeners, purges, commit, usage);
+        this.limits = new LimitEnforcement(context, listeners, usage);
+        this.age = new AgeLimit(context, times, listeners, usage, this::replaceByMarker);
+        this.schedules = new ScheduledMessages(context, purges, this::publishScheduled);
+
+        var checks = new PublishChecks(context, ids, usage, listeners);
+        var republisher = new Republisher(context, commit);
+        var effects = new MessageEffects(context, republisher, limits, ids, purges, schedules, age, usage);
+        this.ingest = new Ingest(context, checks, listeners, times, effects, commit);
+        this.batches = new StreamBatches(context, quota, checks, ids, ingest, commit, usage);
+
+        this.receiver = new PublishReceiver(context, ingest, batches, checks, ids, commit);
+        this.subscriptions = new StreamSubscriptions(context, receiver, commit);
+        this.origins = new StreamOrigins(context, ingest, commit, usage, subscriptions::answerForOrigin);
+        this.operations =
+                new StreamOperations(context, commit, usage, purges, limits, subscriptions, filters, this::update);
         store.onRemoval(new Removals());
     }
 
-    /**
-     * Begins to take messages: after the recovery of the store and of the consumers, and after the installation of batches.
-     */
+    /** The same with a batch quota of its own, with the default limits. */
+    public Stream(StreamServices services, StreamHost host, StreamConfig config, Instant created, StreamStore store) {
+        this(services, host, config, created, store, new BatchQuota(JetStreamBatchOptions.defaults()));
+    }
+
+    // Expiry and schedules are effects of a message and produce messages, so they are built before the ingest that they
+    // call.
+
+    private void replaceByMarker(long expired, IncomingMessage marker) {
+        ingest.replaceByMarker(expired, marker);
+    }
+
+    private void publishScheduled(IncomingMessage message) {
+        ingest.publish(message);
+    }
+
+    // ---- life cycle ----
+
+    /** Starts to accept messages. Called after the recovery of the store and of the consumers. */
     public void start() {
-        phase = Phase.ACTIVE;
-        if (config.firstSeq() > 1 && store.lastSequence() == 0) {
-            store.skipTo(config.firstSeq() - 1, 0);
+        context.activate();
+        long first = config().firstSeq();
+        if (first > 1 && store().lastSequence() == 0) {
+            store().skipTo(first - 1, 0);
         }
         usage.flush();
         times.recover();
@@ -100,172 +128,138 @@ public final class Stream extends HostedStream implements StreamContext, LaneRec
         age.recover();
         schedules.recover();
         subscriptions.update();
-        ingest.batches().recover();
+        batches.recover();
         origins.start();
         retention.recover();
     }
 
-    /**
-     * Takes no further messages and tells consumers; {@code deleted} says whether for good. The store is left to whoever made it.
-     */
+    /** Applies a configuration that was checked against the current one. */
+    private void update(StreamConfig next) {
+        StreamConfig before = config();
+        context.config(next);
+        ids.window(next.duplicateWindowNanos());
+        ingest.configure();
+        batches.updated();
+        limits.updated(before);
+        age.updated(before);
+        schedules.recover();
+        origins.updated(before);
+        subscriptions.update();
+        listeners.snapshot().forEach(StreamListener::streamUpdated);
+        if (before.retention() != next.retention()) {
+            retention.interestLost(SubjectFilter.ALL, store().firstSequence());
+        }
+    }
+
+    /** The wall clock was set. The parts would notice that later by themselves; recorded now, it survives a crash. */
+    public void clockSet() {
+        if (context.isActive() && !store().hasFailed()) {
+            times.clockSet();
+            listeners.snapshot().forEach(StreamListener::clockSet);
+        }
+    }
+
+    /** Stops accepting messages and notifies the consumers. The caller closes or deletes the store. */
     public void stop(boolean deleted) {
-        if (phase == Phase.CLOSED) {
+        if (context.isClosed()) {
             return;
         }
         purges.stop(deleted);
-        phase = Phase.CLOSED;
+        context.close();
         subscriptions.close();
         age.stop();
         ids.stop();
         origins.stop(deleted);
         schedules.close();
-        ingest.batches().close();
-        List<StreamListener> last = List.copyOf(listeners);
-        listeners.clear(); // else each would look for itself among all
-        last.forEach(listener -> listener.streamClosed(deleted));
+        batches.close();
+        listeners.close(deleted);
         usage.flush();
         if (deleted) {
             usage.release();
         }
     }
 
-    /** When it was created; any thread may ask. */
+    // ---- state and parts ----
+
+    /** When the stream was created. Any thread. */
     public Instant created() {
         return created;
     }
 
-    @Override
-    public long committed() {
-        return commit.committed();
+    /** The current configuration. Any thread. */
+    public StreamConfig config() {
+        return context.config();
     }
 
-    /** What the API can ask of it. */
+    /** What the streams of the lane share. */
+    public StreamServices services() {
+        return context.services();
+    }
+
+    /** The stream's account and server. */
+    public StreamHost host() {
+        return context.host();
+    }
+
+    /** The messages. */
+    public StreamStore store() {
+        return context.store();
+    }
+
+    /** The operations of the JetStream API. */
     public StreamOperations operations() {
         return operations;
     }
 
-    @Override
-    public Ingest ingest() {
+    /** Writes messages into the stream. */
+    public Intake ingest() {
         return ingest;
     }
 
-    @Override
-    public MessageSchedules schedules() {
-        return schedules;
-    }
-
-    /** How far it has come as a mirror, or null if it is none. */
-    public @Nullable StreamSourceInfo mirrorInfo() {
-        return origins.mirrorInfo();
-    }
-
-    /** How far its sources have come, in the order of the configuration. */
-    public List<StreamSourceInfo> sourceInfos() {
-        return origins.sourceInfos();
-    }
-
-    @Override
-    public void mirrorCaughtUp() {
-        subscriptions.answerForOrigin();
-    }
-
-    /** When messages were stored, for whoever counts durations from that. */
-    public long storedAt(long sequence, long dateNanos) {
-        return times.storedAt(sequence, dateNanos);
-    }
-
-    @Override
-    public MessageTimes times() {
-        return times;
-    }
-
-    @Override
-    public MessageIds ids() {
-        return ids;
-    }
-
-    @Override
+    /** Reports the stored bytes to the account. */
     public UsageReport usage() {
         return usage;
     }
 
-    @Override
+    /** The purges in progress. */
     public StreamPurges purges() {
         return purges;
     }
 
-    @Override
-    public int removalCost() {
-        return 1 + listeners.size() / LISTENERS_OF_A_UNIT;
+    PublishReceiver receiver() {
+        return receiver;
     }
 
-    /** Everything before this sequence is leaving, or has left, even if some of it is still there. */
-    public long emptyBelow() {
-        return purges.emptyBelow();
+    MessageIds ids() {
+        return ids;
     }
 
-    @Override
-    public StreamCommit commit() {
-        return commit;
+    /** The last sequence that is durable and may be delivered. */
+    public long committed() {
+        return commit.committed();
     }
 
-    @Override
-    public boolean isWanted(byte[] subject, int offset, int length) {
-        return retention.isWanted(subject, offset, length);
+    /** Whether a read may return message {@code sequence}: a crash cannot undo what it shows. */
+    public boolean isCommitted(long sequence) {
+        return commit.isCommitted(sequence);
     }
 
-    InterestRetention retention() {
-        return retention;
+    /** The error for requests to a stream whose store has failed. */
+    public ApiError storeFailure() {
+        return commit.failure();
     }
 
-    LimitEnforcement limits() {
-        return limits;
+    /** The progress of the mirror, or null if the stream is no mirror. */
+    public @Nullable StreamSourceInfo mirrorInfo() {
+        return origins.mirrorInfo();
     }
 
-    AgeLimit age() {
-        return age;
+    /** The progress of the sources, in the order of the configuration. */
+    public List<StreamSourceInfo> sourceInfos() {
+        return origins.sourceInfos();
     }
 
-    @Override
-    public List<StreamListener> listeners() {
-        return listeners;
-    }
-
-    @Override
-    public boolean isActive() {
-        return phase == Phase.ACTIVE;
-    }
-
-    @Override
-    public boolean isClosed() {
-        return phase == Phase.CLOSED;
-    }
-
-    /** The filter of a consumer: the one that was made ready, if there is one. */
-    public SubjectFilter filterOf(List<String> filters) {
-        ReadyFilter known = ready;
-        return known != null && known.isOf(filters) ? known.filter() : SubjectFilter.of(filters);
-    }
-
-    /** The first filter of a consumer that another one covers, or -1; known if it was made ready. */
-    public int coveredFilterOf(ConsumerConfig wanted) {
-        ReadyFilter known = ready;
-        return known != null && known.isOf(wanted.filters())
-                ? known.covered()
-                : ConsumerConfigRules.coveredFilter(wanted);
-    }
-
-    /** What was made ready for the consumer that is being made, if that has the last messages of its subjects; else null. */
-    public @Nullable ReadyFilter readyLasts() {
-        ReadyFilter known = ready;
-        return known != null && known.end() >= 0 ? known : null;
-    }
-
-    void ready(@Nullable ReadyFilter filter) {
-        ready = filter;
-    }
-
-    /** Fulfilled when the stream listens to all its subjects, and to no other; on the lane. */
+    /** Completes on the lane when the stream has subscribed to exactly its configured subjects. */
     public CompletableFuture<Void> listening() {
         return subscriptions.listening();
     }
@@ -275,119 +269,62 @@ public final class Stream extends HostedStream implements StreamContext, LaneRec
         return subscriptions.answersDirectGetsOf(name);
     }
 
+    // ---- consumers ----
+
+    /** The filter that was prepared for the consumer that is being created or updated. */
+    public ReadyFilters filters() {
+        return filters;
+    }
+
+    /** The index of the first filter of a consumer that another one covers, or -1. */
+    public int coveredFilterOf(ConsumerConfig wanted) {
+        return filters.coveredFilterOf(wanted);
+    }
+
     /** Adds a consumer. */
     public void addListener(StreamListener listener) {
         listeners.add(listener);
     }
 
-    /** Removes a consumer. If it is gone for good, {@link #interestLost} follows. */
+    /** Removes a consumer. If it was deleted, {@link #interestLost} follows. */
     public void removeListener(StreamListener listener) {
         listeners.remove(listener);
     }
 
-    /**
-     * A consumer has got an acknowledgement, or a {@code +TERM}, and does not {@linkplain StreamListener#needs need} the message any
-     * more: it goes if it was the last that needed it, unless the stream keeps messages by limits.
-     *
-     * @return whether the message has left
-     */
-    public boolean acknowledged(long sequence) {
-        boolean removed = retention.acknowledged(sequence);
-        if (removed) {
-            usage.shrunk();
-            commit.removed();
-        }
-        return removed;
+    /** The {@linkplain MessageTimes steady time} at which a message was stored. */
+    public long storedAt(long sequence, long dateNanos) {
+        return times.storedAt(sequence, dateNanos);
     }
 
     /**
-     * A consumer that wanted {@code filter} was deleted (and removed from the listeners) or has another filter now: messages from
-     * {@code fromSequence} on that nobody else needs leave a stream with interest retention.
+     * A consumer has received an ack or a {@code +TERM} and no longer {@linkplain StreamListener#needs needs} the message. With interest or
+     * work queue retention the stream removes it, unless another consumer needs it.
+     *
+     * @return whether the message was removed
+     */
+    public boolean acknowledged(long sequence) {
+        return retention.acknowledged(sequence);
+    }
+
+    /**
+     * A consumer with {@code filter} was deleted or has changed its filter. With interest retention the stream removes the messages from
+     * {@code fromSequence} on that no other consumer needs.
      */
     public void interestLost(SubjectFilter filter, long fromSequence) {
         retention.interestLost(filter, fromSequence);
-    }
-
-    @Override
-    public void receive(Message message) {
-        if (phase == Phase.ACTIVE) {
-            ingest.receive(message);
-        } else if (host.isReplicated()) {
-            commit.tooLate(message.buffer(), message.replyOffset(), message.replyLength());
-        }
-    }
-
-    @Override
-    public ApiError storeFailure() {
-        return commit.failure();
-    }
-
-    @Override
-    public void refused(Message message) {
-        ingest.tooMany(message);
-    }
-
-    @Override
-    public @Nullable StreamOutcome foresee(Message message) {
-        return phase == Phase.ACTIVE ? ingest.foresee(message) : null;
-    }
-
-    /** Puts another configuration in force, one that may follow the present one, and everything that it says. */
-    void update(StreamConfig next) {
-        StreamConfig before = config;
-        config = next;
-        ids.window(next.duplicateWindowNanos());
-        ingest.configure();
-        limits.updated(before);
-        age.updated(before);
-        schedules.streamUpdated();
-        origins.updated(before);
-        subscriptions.update();
-        for (StreamListener listener : List.copyOf(listeners)) {
-            listener.streamUpdated();
-        }
-        if (before.retention() != next.retention()) {
-            retention.interestLost(SubjectFilter.ALL, store.firstSequence());
-        }
-    }
-
-    /** The wall clock was set. Who needs it notices by itself; who is notified early keeps it over a crash. */
-    public void clockSet() {
-        if (phase == Phase.ACTIVE && !store.hasFailed()) {
-            times.clockSet();
-            listeners.forEach(StreamListener::clockSet);
-        }
-    }
-
-    @Override
-    public void settled(long sequence) {
-        usage.flush();
-        for (int i = 0; i < listeners.size(); i++) {
-            listeners.get(i).committed(sequence);
-        }
-    }
-
-    /** A purge moves consumers to where the stream begins now, also when nothing was there to remove. */
-    void purgedNothing() {
-        long first = store.firstSequence();
-        for (int i = 0; i < listeners.size(); i++) {
-            listeners.get(i).purged(EVERYTHING, 0, store.lastSequence(), first);
-        }
     }
 
     private final class Removals implements RemovalListener {
         @Override
         public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength) {
             schedules.removed(sequence, subject, subjectOffset, subjectLength);
-            for (int i = 0; i < listeners.size(); i++) {
-                listeners.get(i).removed(sequence, subject, subjectOffset, subjectLength);
-            }
+            listeners.removed(sequence, subject, subjectOffset, subjectLength);
         }
 
         @Override
         public void purged(byte[] filter, long fromSequence, long toSequence) {
             schedules.purged(filter, fromSequence, toSequence);
-            purges.tell(filter, fromSequence, toSequence);
+            purges.notifyConsumers(filter, fromSequence, toSequence);
         }
     }
 }

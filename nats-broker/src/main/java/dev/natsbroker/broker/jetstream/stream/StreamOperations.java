@@ -10,6 +10,10 @@ import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.store.SubjectTotals;
+import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
+import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
+import dev.natsbroker.broker.jetstream.stream.core.StreamPurges;
+import dev.natsbroker.broker.jetstream.stream.core.UsageReport;
 import dev.natsbroker.broker.jetstream.stream.message.MessageCopy;
 import dev.natsbroker.broker.jetstream.stream.read.DirectGet;
 import dev.natsbroker.broker.jetstream.stream.read.MessageGetRequest;
@@ -21,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,16 +35,38 @@ import org.jspecify.annotations.Nullable;
 public final class StreamOperations {
     private static final byte[] EVERYTHING = {'>'};
 
-    private final Stream stream;
+    private final StreamContext context;
+    private final StreamCommit commit;
+    private final UsageReport usage;
+    private final StreamPurges purges;
+    private final LimitEnforcement limits;
+    private final StreamSubscriptions subscriptions;
+    private final ReadyFilters filters;
+    private final Consumer<StreamConfig> onUpdate;
     private final StoredMessage message = new StoredMessage();
 
-    StreamOperations(Stream stream) {
-        this.stream = stream;
+    StreamOperations(
+            StreamContext context,
+            StreamCommit commit,
+            UsageReport usage,
+            StreamPurges purges,
+            LimitEnforcement limits,
+            StreamSubscriptions subscriptions,
+            ReadyFilters filters,
+            Consumer<StreamConfig> onUpdate) {
+        this.context = context;
+        this.commit = commit;
+        this.usage = usage;
+        this.purges = purges;
+        this.limits = limits;
+        this.subscriptions = subscriptions;
+        this.filters = filters;
+        this.onUpdate = onUpdate;
     }
 
     /** Fulfilled with {@code value} once everything that was done so far is durable; at once without a journal. Fails with the store. */
     public <T> CompletableFuture<T> whenDurable(T value) {
-        return stream.commit().whenDurable(value);
+        return commit.whenDurable(value);
     }
 
     /**
@@ -49,7 +76,7 @@ public final class StreamOperations {
      * @param subjectsFilter which subjects are listed; null or empty for none
      */
     public StreamSummary state(boolean deletedDetails, @Nullable String subjectsFilter) {
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         return new StreamSummary(
                 store.messages(),
                 store.bytes(),
@@ -66,7 +93,7 @@ public final class StreamOperations {
 
     private Map<String, Long> subjects(String filter) {
         Map<String, Long> totals = new TreeMap<>();
-        stream.store().subjects(SubjectFilter.of(filter), (subject, offset, length, count, first, last) -> {
+        context.store().subjects(SubjectFilter.of(filter), (subject, offset, length, count, first, last) -> {
             totals.put(new String(subject, offset, length, StandardCharsets.UTF_8), count);
             return true;
         });
@@ -74,20 +101,20 @@ public final class StreamOperations {
     }
 
     /**
-     * Shows the subjects that match, in steps: with many of them, the figures are not all of the same moment. Fulfilled on the lane when all
+     * Shows the subjects that match, in steps: with many of them, the counts are not all of the same moment. Fulfilled on the lane when all
      * were shown.
      */
     public CompletableFuture<Void> subjects(String filter, SubjectTotals totals) {
         CompletableFuture<Void> shown = new CompletableFuture<>();
         SubjectFilter wanted = SubjectFilter.of(filter);
         int[] next = {0};
-        stream.services().work().begin(work -> {
-            next[0] = stream.store().subjects(wanted, next[0], work, totals);
+        context.services().work().begin(work -> {
+            next[0] = context.store().subjects(wanted, next[0], work, totals);
             if (next[0] > 0) {
                 return 0;
             }
             shown.complete(null);
-            return (int) Math.max(1, work - stream.store().subjectCount());
+            return (int) Math.max(1, work - context.store().subjectCount());
         });
         return shown;
     }
@@ -96,9 +123,9 @@ public final class StreamOperations {
     public CompletableFuture<Void> deleted(RangeVisitor visitor) {
         CompletableFuture<Void> shown = new CompletableFuture<>();
         long[] next = {0};
-        stream.services().work().begin(work -> {
+        context.services().work().begin(work -> {
             int[] ranges = {0};
-            next[0] = stream.store().deleted(next[0], work, (from, to) -> {
+            next[0] = context.store().deleted(next[0], work, (from, to) -> {
                 ranges[0]++;
                 visitor.range(from, to);
             });
@@ -120,15 +147,15 @@ public final class StreamOperations {
      */
     public CompletableFuture<ReadyFilter> prepare(ConsumerConfig config, SubjectFilter filter, int covered) {
         CompletableFuture<ReadyFilter> ready = new CompletableFuture<>();
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         boolean isLastPerSubject = config.deliverPolicy() == DeliverPolicy.LAST_PER_SUBJECT;
         LastOfSubjects lasts = isLastPerSubject ? new LastOfSubjects(store, filter, store.lastSequence()) : null;
-        stream.services().work().begin(work -> {
+        context.services().work().begin(work -> {
             int left = filter.prepare(work);
             left = left > 0 ? store.prepare(filter, left) : 0;
             left = left > 0 && lasts != null ? lasts.step(left) : left;
             if (left > 0) {
-                ready.complete(new ReadyFilter(stream, config.filters(), filter, covered, lasts));
+                ready.complete(new ReadyFilter(filters, store, config.filters(), filter, covered, lasts));
             }
             return left;
         });
@@ -137,7 +164,7 @@ public final class StreamOperations {
 
     private List<Long> deleted() {
         List<Long> sequences = new ArrayList<>();
-        stream.store().deleted((from, to) -> {
+        context.store().deleted((from, to) -> {
             for (long sequence = from; sequence <= to; sequence++) {
                 sequences.add(sequence);
             }
@@ -154,7 +181,7 @@ public final class StreamOperations {
      * @return how many were removed, when that is durable
      */
     public CompletableFuture<Long> purge(String filter, long sequence, long keep) {
-        StreamConfig config = stream.config();
+        StreamConfig config = context.config();
         if (sequence != 0 && keep != 0) {
             throw JetStreamError.BAD_REQUEST.toException();
         }
@@ -168,18 +195,18 @@ public final class StreamOperations {
         if (sequence == 1 || !Subjects.isValid(subjects, 0, subjects.length)) {
             return whenDurable(0L);
         }
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         boolean everything = Arrays.equals(subjects, EVERYTHING);
         long end = store.lastSequence() + 1;
         long below = sequence == 0 ? end : everything ? sequence : Math.min(sequence, end);
-        CompletableFuture<Long> purging = stream.purges().begin(subjects, below, keep < 0 ? Long.MAX_VALUE : keep);
+        CompletableFuture<Long> purging = purges.begin(subjects, below, keep < 0 ? Long.MAX_VALUE : keep);
         boolean isAhead = store.lastSequence() >= end;
         if (isAhead) {
-            stream.commit().advanced(store.lastSequence());
+            commit.advanced(store.lastSequence());
         }
         return purging.thenCompose(purged -> {
             if (everything && (isAhead || purged == 0)) {
-                stream.purgedNothing();
+                purges.purgedNothing();
             }
             return whenDurable(purged);
         });
@@ -187,19 +214,19 @@ public final class StreamOperations {
 
     /** Deletes a message; {@code erase} overwrites its bytes. */
     public void delete(long sequence, boolean erase) {
-        StreamConfig config = stream.config();
+        StreamConfig config = context.config();
         if (config.sealed()) {
             throw JetStreamError.STREAM_SEALED.toException();
         }
         if (config.denyDelete()) {
             throw JetStreamError.STREAM_MSG_DELETE_FAILED.toException("message delete not permitted");
         }
-        StreamStore store = stream.store();
+        StreamStore store = context.store();
         if (!store.remove(sequence, erase)) {
             throw missing(sequence, config, store);
         }
-        stream.commit().removed();
-        stream.usage().flush();
+        commit.removed();
+        usage.flush();
     }
 
     private static RuntimeException missing(long sequence, StreamConfig config, StreamStore store) {
@@ -219,7 +246,7 @@ public final class StreamOperations {
         if (request.isBadForMessageGet()) {
             throw JetStreamError.BAD_REQUEST.toException();
         }
-        if (!DirectGet.read(stream.store(), request, message)) {
+        if (!DirectGet.read(context.store(), request, message)) {
             throw JetStreamError.NO_MESSAGE_FOUND.toException();
         }
         byte[] bytes = message.buffer();
@@ -239,18 +266,19 @@ public final class StreamOperations {
      * that does not become durable.
      */
     public <T> CompletableFuture<T> whenInForce(T value) {
-        return stream.listening()
-                .thenCombine(stream.limits().enforced(), (listening, enforced) -> value)
+        return subscriptions
+                .listening()
+                .thenCombine(limits.enforced(), (listening, enforced) -> value)
                 .thenCompose(this::whenDurable);
     }
 
     /** Puts a checked configuration in force; limits are enforced at once, if necessary in steps: see {@link #whenInForce}. */
     public void update(StreamConfig config) {
-        stream.update(config.inForce());
+        onUpdate.accept(config.inForce());
     }
 
     /** Seals the stream: nothing changes it any more. */
     public void seal() {
-        update(stream.config().toBuilder().sealed(true).build());
+        update(context.config().toBuilder().sealed(true).build());
     }
 }

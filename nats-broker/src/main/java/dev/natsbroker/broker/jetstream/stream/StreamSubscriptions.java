@@ -1,6 +1,9 @@
 package dev.natsbroker.broker.jetstream.stream;
 
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.stream.core.CommitState;
+import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
+import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Subscription;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -17,20 +20,22 @@ final class StreamSubscriptions {
     /** What a subscription costs, in the units of {@link dev.natsbroker.broker.jetstream.store.IncrementalTask#step}. */
     private static final int COST = 4;
 
-    private final Stream stream;
+    private final StreamContext context;
+    private final LaneReceiver receiver;
     private final DirectSubscriptions direct;
     private final Map<String, Subscription> subjects = new LinkedHashMap<>();
     private CompletableFuture<Void> listening = CompletableFuture.completedFuture(null);
     private boolean answersForOrigin;
 
-    StreamSubscriptions(Stream stream) {
-        this.stream = stream;
-        this.direct = new DirectSubscriptions(stream, UnaryOperator.identity());
+    StreamSubscriptions(StreamContext context, LaneReceiver receiver, CommitState commits) {
+        this.context = context;
+        this.receiver = receiver;
+        this.direct = new DirectSubscriptions(context, commits, UnaryOperator.identity());
     }
 
     /** Does what the configuration says. */
     void update() {
-        StreamConfig config = stream.config();
+        StreamConfig config = context.config();
         listenTo(new LinkedHashSet<>(config.subjects()));
         Set<String> wantedDirect = new LinkedHashSet<>();
         if (config.allowDirect()) {
@@ -57,7 +62,7 @@ final class StreamSubscriptions {
         wanted.stream().filter(subject -> !subjects.containsKey(subject)).forEach(changes::add);
         CompletableFuture<Void> done = new CompletableFuture<>();
         listening = done;
-        stream.services().work().begin(work -> {
+        context.services().work().begin(work -> {
             int left = work;
             while (left > 0 && listening == done && !changes.isEmpty()) { // else something else is wanted now
                 change(changes.remove());
@@ -75,9 +80,9 @@ final class StreamSubscriptions {
         Subscription present = subjects.remove(subject);
         if (present == null) {
             subjects.put(
-                    subject, stream.host().serve(subject, null, stream.host().withinShare(stream)));
+                    subject, context.host().serve(subject, null, context.host().withinShare(receiver)));
         } else {
-            stream.host().unsubscribe(present);
+            context.host().unsubscribe(present);
         }
     }
 

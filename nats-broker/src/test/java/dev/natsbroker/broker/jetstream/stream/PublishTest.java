@@ -432,7 +432,7 @@ class PublishTest {
                 var message = new dev.natsbroker.broker.message.Message();
                 byte[] bytes = "s.1_INBOX.9".getBytes();
                 message.point(bytes, 0, 3, 3, 8);
-                s.stream().refused(message);
+                s.stream().receiver().refused(message);
             });
             assertThat(s.answers()).singleElement().satisfies(answer -> {
                 assertThat(answer.headers()).isEqualTo("NATS/1.0 429 Too Many Requests\r\n\r\n");
@@ -447,10 +447,10 @@ class PublishTest {
             s.lane().run(() -> {
                 IncomingMessage message = new IncomingMessage();
                 message.take("o.1".getBytes(), new byte[0], "x".getBytes(), true);
-                s.stream().ingest().append(5, 1_000, message);
+                s.stream().ingest().mirror(5, 1_000, message);
                 message.take("o.1".getBytes(), new byte[0], "y".getBytes(), true);
-                s.stream().ingest().append(5, 1_000, message);
-                s.stream().ingest().append(6, 1_000, message);
+                s.stream().ingest().mirror(5, 1_000, message);
+                s.stream().ingest().mirror(6, 1_000, message);
             });
             assertThat(s.payload(5)).isEqualTo("x");
             assertThat(s.payload(6)).isEqualTo("y");

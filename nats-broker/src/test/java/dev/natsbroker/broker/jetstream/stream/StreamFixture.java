@@ -15,7 +15,6 @@ import dev.natsbroker.broker.jetstream.store.memory.MemoryStreamStore;
 import dev.natsbroker.broker.jetstream.stream.LaneFixture.Inbox;
 import dev.natsbroker.broker.jetstream.stream.LaneFixture.Received;
 import dev.natsbroker.broker.jetstream.stream.batch.BatchQuota;
-import dev.natsbroker.broker.jetstream.stream.batch.StreamBatches;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -101,8 +100,7 @@ public final class StreamFixture implements AutoCloseable {
     private Stream start(StreamConfig config) {
         return lane.ask(() -> {
             Stream made = new Stream(
-                    lane.streamLane(), lane.host(), config, lane.clock().now(), store);
-            made.ingest().batches(new StreamBatches(made, quota));
+                    lane.streamLane(), lane.host(), config, lane.clock().now(), store, quota);
             made.start();
             return made;
         });

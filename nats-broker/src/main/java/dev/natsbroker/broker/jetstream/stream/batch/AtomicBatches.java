@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.stream.batch;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.stream.batch.AtomicBatch.Abandoned;
+import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
@@ -24,26 +25,28 @@ final class AtomicBatches {
     private static final byte[] COMMIT_BEFORE = "eob".getBytes(StandardCharsets.US_ASCII);
 
     private final StreamContext context;
+    private final BatchCommit writer;
+    private final StreamCommit commit;
     private final BatchQuota quota;
-    private final BatchCommit commits;
     private final BatchAdvisories advisories;
     private final Map<String, AtomicBatch> open = new HashMap<>();
 
-    AtomicBatches(StreamContext context, BatchQuota quota) {
+    AtomicBatches(StreamContext context, BatchCommit writer, StreamCommit commit, BatchQuota quota) {
         this.context = context;
+        this.writer = writer;
+        this.commit = commit;
         this.quota = quota;
-        this.commits = new BatchCommit(context);
         this.advisories = new BatchAdvisories(context);
     }
 
     /** Takes a message with {@code Nats-Batch-Id}. */
     void take(IncomingMessage incoming) {
-        ApiError refusal = BatchCommit.space(context, incoming);
+        ApiError refusal = writer.space(incoming);
         if (refusal == null) {
             refusal = shape(incoming.headers());
         }
         if (refusal != null) {
-            context.ingest().refuse(incoming, refusal);
+            commit.refused(refusal, incoming);
             return;
         }
         AtomicBatch batch = find(incoming);
@@ -86,16 +89,13 @@ final class AtomicBatches {
             return batch;
         }
         if (headers.number(PublishHeader.BATCH_SEQUENCE) != 1) {
-            context.ingest()
-                    .refuse(
-                            incoming,
-                            isTooLarge(headers)
-                                    ? tooLarge()
-                                    : JetStreamError.ATOMIC_PUBLISH_INCOMPLETE_BATCH.toError());
+            commit.refused(
+                    isTooLarge(headers) ? tooLarge() : JetStreamError.ATOMIC_PUBLISH_INCOMPLETE_BATCH.toError(),
+                    incoming);
             return null;
         }
         if (!quota.openAtomic(open.size())) {
-            context.ingest().refuse(incoming, JetStreamError.ATOMIC_PUBLISH_TOO_MANY_INFLIGHT.toError());
+            commit.refused(JetStreamError.ATOMIC_PUBLISH_TOO_MANY_INFLIGHT.toError(), incoming);
             return null;
         }
         batch = new AtomicBatch(id);
@@ -111,13 +111,13 @@ final class AtomicBatches {
         boolean endsBefore = endsBefore(headers);
         if (ends && !endsBefore && !headers.is(PublishHeader.BATCH_COMMIT, COMMIT)) {
             end(batch);
-            context.ingest().refuse(incoming, JetStreamError.ATOMIC_PUBLISH_INVALID_BATCH_COMMIT.toError());
+            commit.refused(JetStreamError.ATOMIC_PUBLISH_INVALID_BATCH_COMMIT.toError(), incoming);
             return;
         }
         if (headers.hasValue(PublishHeader.REQUIRED_API_LEVEL)) {
             if (BatchCommit.needsHigherLevel(headers)) {
                 abandon(batch, Abandoned.UNSUPPORTED);
-                context.ingest().refuse(incoming, JetStreamError.REQUIRED_API_LEVEL.toError());
+                commit.refused(JetStreamError.REQUIRED_API_LEVEL.toError(), incoming);
                 return;
             }
             incoming.rewrite(incoming.edit().remove(PublishHeader.REQUIRED_API_LEVEL.headerName()));
@@ -127,10 +127,10 @@ final class AtomicBatches {
         long sequence = headers.number(PublishHeader.BATCH_SEQUENCE);
         if (sequence != batch.sequence || sequence == 1 && endsBefore) {
             abandon(batch, Abandoned.INCOMPLETE);
-            context.ingest().refuse(incoming, JetStreamError.ATOMIC_PUBLISH_INCOMPLETE_BATCH.toError());
+            commit.refused(JetStreamError.ATOMIC_PUBLISH_INCOMPLETE_BATCH.toError(), incoming);
         } else if (isTooLarge(headers)) {
             abandon(batch, Abandoned.LARGE);
-            context.ingest().refuse(incoming, tooLarge());
+            commit.refused(tooLarge(), incoming);
         } else if (endsBefore || stage(batch, incoming)) {
             staged(batch, incoming, ends, endsBefore);
         }
@@ -140,7 +140,7 @@ final class AtomicBatches {
         StagedMessage message = new StagedMessage(incoming);
         if (!quota.reserve(message.bytes())) {
             abandon(batch, Abandoned.INCOMPLETE);
-            context.ingest().refuse(incoming, JetStreamError.ATOMIC_PUBLISH_TOO_MANY_INFLIGHT.toError());
+            commit.refused(JetStreamError.ATOMIC_PUBLISH_TOO_MANY_INFLIGHT.toError(), incoming);
             return false;
         }
         batch.bytes += message.bytes();
@@ -150,14 +150,14 @@ final class AtomicBatches {
 
     private void staged(AtomicBatch batch, IncomingMessage incoming, boolean ends, boolean endsBefore) {
         if (!ends) {
-            context.commit().taken(incoming.reply(), incoming.replyOffset(), incoming.replyLength());
+            commit.taken(incoming.reply(), incoming.replyOffset(), incoming.replyLength());
             return;
         }
         end(batch);
         if (endsBefore) {
             batch.messages.get(batch.messages.size() - 1).add(PublishHeader.BATCH_COMMIT, "1");
         }
-        commits.commit(batch, incoming);
+        writer.commit(batch, incoming);
     }
 
     private void arm(AtomicBatch batch, long delayNanos) {
@@ -191,9 +191,5 @@ final class AtomicBatches {
     /** Drops all open batches. */
     void clear() {
         List.copyOf(open.values()).forEach(this::end);
-    }
-
-    int size() {
-        return open.size();
     }
 }

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.check.CounterTotals;
 import dev.natsbroker.broker.jetstream.stream.check.PublishChecks;
+import dev.natsbroker.broker.jetstream.stream.core.MessageIds;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.MessageTtl;
@@ -36,11 +37,12 @@ final class BatchChecks {
     }
 
     private final StreamContext context;
-    private final boolean single;
     private final PublishChecks checks;
+    private final MessageIds ids;
+    private final boolean single;
     private final CounterTotals counters;
     private final ScheduleChecks schedules;
-    private final Set<String> ids = new HashSet<>();
+    private final Set<String> batchIds = new HashSet<>();
     private final Map<String, Written> written = new HashMap<>();
     private final Map<String, Boolean> isSchedule = new HashMap<>();
     private final Map<String, Long> expected = new HashMap<>();
@@ -48,10 +50,11 @@ final class BatchChecks {
     private long duplicateOf;
 
     /** @param single whether each message is a batch of its own */
-    BatchChecks(StreamContext context, boolean single) {
+    BatchChecks(StreamContext context, PublishChecks checks, MessageIds ids, boolean single) {
         this.context = context;
+        this.checks = checks;
+        this.ids = ids;
         this.single = single;
-        this.checks = new PublishChecks(context);
         this.counters = new CounterTotals(context);
         this.schedules = new ScheduleChecks(context);
     }
@@ -59,7 +62,7 @@ final class BatchChecks {
     /** Begins a batch. */
     void begin() {
         if (count > 0) {
-            ids.clear();
+            batchIds.clear();
             written.clear();
             isSchedule.clear();
             expected.clear();
@@ -125,11 +128,11 @@ final class BatchChecks {
         if (!headers.hasValue(PublishHeader.MSG_ID)) {
             return false;
         }
-        if (!single && !ids.add(headers.text(PublishHeader.MSG_ID))) {
+        if (!single && !batchIds.add(headers.text(PublishHeader.MSG_ID))) {
             return true;
         }
-        if (context.ids().isOn()) {
-            duplicateOf = context.ids().find(headers);
+        if (ids.isOn()) {
+            duplicateOf = ids.find(headers);
         }
         return duplicateOf > 0;
     }

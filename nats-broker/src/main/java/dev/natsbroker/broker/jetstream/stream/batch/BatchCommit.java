@@ -7,8 +7,11 @@ import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.check.CounterTotals;
 import dev.natsbroker.broker.jetstream.stream.check.PublishChecks;
+import dev.natsbroker.broker.jetstream.stream.core.Intake;
+import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
+import dev.natsbroker.broker.jetstream.stream.core.UsageReport;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
@@ -25,24 +28,31 @@ final class BatchCommit {
 
     private final StreamContext context;
     private final BatchChecks checks;
+    private final Intake ingest;
+    private final StreamCommit commit;
+    private final UsageReport usage;
     private final CounterTotals counters;
     private final IncomingMessage current = new IncomingMessage();
 
-    BatchCommit(StreamContext context) {
+    BatchCommit(StreamContext context, BatchChecks checks, Intake ingest, StreamCommit commit, UsageReport usage) {
         this.context = context;
-        this.checks = new BatchChecks(context, false);
+        this.checks = checks;
+        this.ingest = ingest;
+        this.commit = commit;
+        this.usage = usage;
         this.counters = new CounterTotals(context);
     }
 
     /** The checks that come before all others, with each message of a batch. */
-    static @Nullable ApiError space(StreamContext context, IncomingMessage incoming) {
+    @Nullable
+    ApiError space(IncomingMessage incoming) {
         StreamConfig config = context.config();
         NewMessage message = incoming.message();
         if (config.sealed()) {
             return JetStreamError.STREAM_SEALED.toError();
         }
         long size = context.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
-        StreamHost.Refusal noSpace = context.usage().spaceFor(size);
+        StreamHost.Refusal noSpace = usage.spaceFor(size);
         if (noSpace != null) {
             return noSpace.error().toError();
         }
@@ -69,14 +79,14 @@ final class BatchCommit {
             refusal = JetStreamError.INSUFFICIENT_RESOURCES.toError();
         }
         if (refusal != null) {
-            context.ingest().refuse(last, refusal);
+            commit.refused(refusal, last);
             return;
         }
         long sequence = store(batch);
         if (sequence == 0) {
-            context.ingest().refuse(last, JetStreamError.INSUFFICIENT_RESOURCES.toError());
+            commit.refused(JetStreamError.INSUFFICIENT_RESOURCES.toError(), last);
         } else {
-            context.ingest().acknowledge(sequence, fields(batch.id, batch.messages.size()), last);
+            ingest.acknowledge(sequence, fields(batch.id, batch.messages.size()), last);
         }
     }
 
@@ -100,11 +110,11 @@ final class BatchCommit {
         return spaceForAll(bytes);
     }
 
-    /** Each message had room by itself when it came. Together they let the stream grow up to its {@code max_bytes} at most. */
+    /** Each message fitted by itself when it arrived. Together they let the stream grow up to its {@code max_bytes} at most. */
     private @Nullable ApiError spaceForAll(long bytes) {
         long max = context.config().maxBytes();
-        StreamHost.Refusal noSpace = context.usage()
-                .spaceFor(max > 0 ? Math.min(bytes, max - context.store().bytes()) : bytes);
+        StreamHost.Refusal noSpace =
+                usage.spaceFor(max > 0 ? Math.min(bytes, max - context.store().bytes()) : bytes);
         return noSpace == null ? null : noSpace.error().toError();
     }
 
@@ -114,7 +124,7 @@ final class BatchCommit {
         long before = store.lastSequence();
         store.beginGroup();
         try {
-            if (!place(batch)) {
+            if (!append(batch)) {
                 for (long sequence = before + 1; sequence <= store.lastSequence(); sequence++) {
                     store.remove(sequence, false);
                 }
@@ -122,8 +132,8 @@ final class BatchCommit {
             }
             for (StagedMessage staged : batch.messages) {
                 staged.showStored(current);
-                takeOptions(context, current);
-                context.ingest().placed(current.message().sequence, current);
+                takeOptions(current);
+                ingest.applyEffects(current.message().sequence, current);
             }
         } finally {
             store.endGroup();
@@ -131,12 +141,12 @@ final class BatchCommit {
         return store.lastSequence();
     }
 
-    private boolean place(AtomicBatch batch) {
+    private boolean append(AtomicBatch batch) {
         for (StagedMessage staged : batch.messages) {
             staged.show(current);
-            takeOptions(context, current);
-            count(context, counters, current);
-            if (context.ingest().place(current) == 0) {
+            takeOptions(current);
+            count(current);
+            if (ingest.append(current) == 0) {
                 return false;
             }
             staged.keepStored(current);
@@ -145,15 +155,13 @@ final class BatchCommit {
     }
 
     /** Stores a message of a batch that was checked. Returns its sequence, 0 if there is no space on the device. */
-    static long store(StreamContext context, CounterTotals counters, IncomingMessage message) {
-        takeOptions(context, message);
-        count(context, counters, message);
-        return context.ingest().isWanted(message)
-                ? context.ingest().store(message)
-                : context.ingest().skip(message);
+    long store(IncomingMessage message) {
+        takeOptions(message);
+        count(message);
+        return ingest.store(message);
     }
 
-    private static void takeOptions(StreamContext context, IncomingMessage message) {
+    private void takeOptions(IncomingMessage message) {
         PublishHeaders headers = message.headers();
         if (headers.hasValue(PublishHeader.ROLLUP)) {
             message.rollup(
@@ -166,7 +174,7 @@ final class BatchCommit {
         }
     }
 
-    private static void count(StreamContext context, CounterTotals counters, IncomingMessage message) {
+    private void count(IncomingMessage message) {
         if (context.config().allowMsgCounter() && counters.apply(message) != null) {
             throw new IllegalStateException("A counter that was checked cannot be applied");
         }

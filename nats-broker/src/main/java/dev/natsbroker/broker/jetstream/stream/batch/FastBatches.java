@@ -2,7 +2,7 @@ package dev.natsbroker.broker.jetstream.stream.batch;
 
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
-import dev.natsbroker.broker.jetstream.stream.check.CounterTotals;
+import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
@@ -22,18 +22,20 @@ final class FastBatches {
     private static final int ID_MAX = 64;
 
     private final StreamContext context;
-    private final BatchQuota quota;
     private final BatchChecks checks;
-    private final CounterTotals counters;
+    private final BatchCommit writer;
+    private final StreamCommit commit;
+    private final BatchQuota quota;
     private final FastBatchReply reply = new FastBatchReply();
     private final Map<String, FastBatch> open = new HashMap<>();
     private final FastBatchNote note;
 
-    FastBatches(StreamContext context, BatchQuota quota) {
+    FastBatches(StreamContext context, BatchChecks checks, BatchCommit writer, StreamCommit commit, BatchQuota quota) {
         this.context = context;
+        this.checks = checks;
+        this.writer = writer;
+        this.commit = commit;
         this.quota = quota;
-        this.checks = new BatchChecks(context, true);
-        this.counters = new CounterTotals(context);
         this.note = new FastBatchNote(context, open.values());
     }
 
@@ -43,15 +45,14 @@ final class FastBatches {
             if (context.config().allowBatched() && quota.openFast(open.size())) {
                 add(batch);
                 byte[] subject = batch.reply();
-                context.commit()
-                        .send(flowText(batch, batch.last).getBytes(StandardCharsets.UTF_8), subject, 0, subject.length);
+                commit.send(flowText(batch, batch.last).getBytes(StandardCharsets.UTF_8), subject, 0, subject.length);
             }
         }
     }
 
     /** Takes a message whose reply subject ends with {@code .$FI}. */
     void take(IncomingMessage incoming) {
-        ApiError refusal = BatchCommit.space(context, incoming);
+        ApiError refusal = writer.space(incoming);
         if (refusal == null) {
             refusal = shape(incoming);
         }
@@ -61,7 +62,7 @@ final class FastBatches {
             refusal = batch == null ? mayOpen() : null;
         }
         if (refusal != null) {
-            context.ingest().refuse(incoming, refusal);
+            commit.refused(refusal, incoming);
             return;
         }
         if (batch == null) {
@@ -105,7 +106,7 @@ final class FastBatches {
         if (headers.hasValue(PublishHeader.REQUIRED_API_LEVEL)) {
             if (BatchCommit.needsHigherLevel(headers)) {
                 end(batch);
-                context.ingest().refuse(incoming, JetStreamError.REQUIRED_API_LEVEL.toError());
+                commit.refused(JetStreamError.REQUIRED_API_LEVEL.toError(), incoming);
                 return;
             }
             incoming.rewrite(incoming.edit().remove(PublishHeader.REQUIRED_API_LEVEL.headerName()));
@@ -167,13 +168,13 @@ final class FastBatches {
             refused(batch, incoming, refusal);
             return;
         }
-        long sequence = BatchCommit.store(context, counters, incoming);
+        long sequence = writer.store(incoming);
         if (sequence == 0) {
             end(batch); // the device is full; the message was answered
             return;
         }
         batch.streamSequence = sequence;
-        context.commit().advanced(sequence);
+        commit.advanced(sequence);
         if (commits) {
             commit(batch, incoming);
         } else if (batch.advance(open.size())) {
@@ -214,7 +215,7 @@ final class FastBatches {
             String fields = ",\"duplicate\": true" + BatchCommit.fields(batch.id, reply.number());
             acknowledge(original, fields, incoming);
         } else {
-            context.ingest().refuse(incoming, refusal);
+            commit.refused(refusal, incoming);
         }
     }
 
@@ -225,7 +226,7 @@ final class FastBatches {
     }
 
     private void acknowledge(long sequence, String fields, IncomingMessage incoming) {
-        context.commit().answered(sequence, fields, incoming.reply(), incoming.replyOffset(), incoming.replyLength());
+        commit.answered(sequence, fields, incoming.reply(), incoming.replyOffset(), incoming.replyLength());
     }
 
     private void flow(FastBatch batch, long number, IncomingMessage incoming) {
@@ -242,7 +243,7 @@ final class FastBatches {
 
     private void send(String payload, IncomingMessage incoming) {
         byte[] bytes = payload.getBytes(StandardCharsets.UTF_8);
-        context.commit().send(bytes, incoming.reply(), incoming.replyOffset(), incoming.replyLength());
+        commit.send(bytes, incoming.reply(), incoming.replyOffset(), incoming.replyLength());
     }
 
     private static String json(ApiError error) {
@@ -279,9 +280,5 @@ final class FastBatches {
     /** Drops all open batches; what they have stored stays. */
     void clear() {
         List.copyOf(open.values()).forEach(this::end);
-    }
-
-    int size() {
-        return open.size();
     }
 }

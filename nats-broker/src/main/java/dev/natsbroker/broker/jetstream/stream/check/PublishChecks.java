@@ -13,13 +13,17 @@ import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.core.MessageIds;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
+import dev.natsbroker.broker.jetstream.stream.core.StreamListeners;
+import dev.natsbroker.broker.jetstream.stream.core.UsageReport;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.MessageTtl;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
+import dev.natsbroker.broker.jetstream.stream.schedule.ScheduleChecks;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,15 +48,23 @@ public final class PublishChecks {
     private static final ApiError NONE = new ApiError(0, 0, "");
 
     private final StreamContext context;
+    private final MessageIds ids;
+    private final UsageReport usage;
+    private final StreamListeners listeners;
     private final byte[] streamName;
     private final CounterRule counter;
+    private final ScheduleChecks schedules;
     private final StoredMessage first = new StoredMessage();
     private ApiError error = NONE;
 
-    public PublishChecks(StreamContext context) {
+    public PublishChecks(StreamContext context, MessageIds ids, UsageReport usage, StreamListeners listeners) {
         this.context = context;
+        this.ids = ids;
+        this.usage = usage;
+        this.listeners = listeners;
         this.streamName = context.config().name().getBytes(StandardCharsets.UTF_8);
         this.counter = new CounterRule(context);
+        this.schedules = new ScheduleChecks(context);
     }
 
     /** Why the last message was refused. */
@@ -137,7 +149,7 @@ public final class PublishChecks {
         }
         refusal = expectedSequences(incoming);
         if (refusal == null && !incoming.isSourced()) {
-            refusal = context.schedules().check(incoming);
+            refusal = schedules.check(incoming, Map.of());
             if (refusal == null && headers.hasValue(PublishHeader.STREAM_SOURCE)) {
                 refusal = JetStreamError.MESSAGE_SOURCE_HEADER_NOT_ALLOWED.toError();
             }
@@ -178,7 +190,6 @@ public final class PublishChecks {
 
     private boolean isDuplicate(IncomingMessage incoming, StreamConfig config) {
         PublishHeaders headers = incoming.headers();
-        MessageIds ids = context.ids();
         if (!ids.isOn() || !headers.hasValue(PublishHeader.MSG_ID) || config.mirror() != null) {
             return false;
         }
@@ -190,7 +201,7 @@ public final class PublishChecks {
     private @Nullable ApiError lastIdAndRollup(IncomingMessage incoming, StreamConfig config) {
         PublishHeaders headers = incoming.headers();
         if (headers.hasValue(PublishHeader.EXPECTED_LAST_MSG_ID)) {
-            byte[] last = context.ids().last();
+            byte[] last = ids.last();
             if (!headers.is(PublishHeader.EXPECTED_LAST_MSG_ID, last)) {
                 return JetStreamError.STREAM_WRONG_LAST_MSG_ID.with(new String(last, StandardCharsets.UTF_8));
             }
@@ -219,12 +230,12 @@ public final class PublishChecks {
     /** The checks of limits. */
     private Verdict space(IncomingMessage incoming, StreamConfig config, long size) {
         NewMessage message = incoming.message();
-        StreamHost.Refusal noSpace = context.usage().spaceFor(size);
+        StreamHost.Refusal noSpace = usage.spaceFor(size);
         if (noSpace == StreamHost.Refusal.SERVER) {
             return refuse(noSpace.error());
         }
         if (config.retention() == RetentionPolicy.INTEREST
-                && !context.isWanted(message.subject, message.subjectOffset, message.subjectLength)) {
+                && !listeners.isInterestedIn(message.subject, message.subjectOffset, message.subjectLength)) {
             return Verdict.SKIP;
         }
         if (noSpace != null) {

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.jetstream.stream.check;
 
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
-import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
+import dev.natsbroker.broker.jetstream.stream.core.MessageIds;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
@@ -14,14 +14,14 @@ public final class TraceErrors {
     private TraceErrors() {}
 
     /** The text for the message that {@code checks} has just refused. */
-    public static String textOf(PublishChecks checks, IncomingMessage incoming, StreamContext context) {
+    public static String textOf(PublishChecks checks, IncomingMessage incoming, MessageIds ids, long lastSequence) {
         ApiError error = checks.error();
         if (error.is(JetStreamError.STREAM_WRONG_LAST_SEQUENCE)) {
-            return wrongSequence(checks, incoming, context);
+            return wrongSequence(checks, incoming, lastSequence);
         }
         if (error.is(JetStreamError.STREAM_WRONG_LAST_MSG_ID)) {
             return "last msgid mismatch: " + Subjects.quote(incoming.headers().text(PublishHeader.EXPECTED_LAST_MSG_ID))
-                    + " vs " + Subjects.quote(context.ids().last());
+                    + " vs " + Subjects.quote(ids.last());
         }
         if (isAny(error, JetStreamError.STREAM_MESSAGE_EXCEEDS_MAXIMUM, JetStreamError.STREAM_HEADER_EXCEEDS_MAXIMUM)) {
             return "maximum payload exceeded";
@@ -47,7 +47,7 @@ public final class TraceErrors {
                 JetStreamError.STREAM_STORE_FAILED);
     }
 
-    private static String wrongSequence(PublishChecks checks, IncomingMessage incoming, StreamContext context) {
+    private static String wrongSequence(PublishChecks checks, IncomingMessage incoming, long lastSequence) {
         PublishHeaders headers = incoming.headers();
         if (headers.hasValue(PublishHeader.EXPECTED_LAST_SUBJECT_SEQUENCE)) {
             long expected = headers.number(PublishHeader.EXPECTED_LAST_SUBJECT_SEQUENCE);
@@ -57,7 +57,7 @@ public final class TraceErrors {
             }
         }
         return "last sequence mismatch: " + Long.toUnsignedString(headers.number(PublishHeader.EXPECTED_LAST_SEQUENCE))
-                + " vs " + context.store().lastSequence();
+                + " vs " + lastSequence;
     }
 
     private static boolean isAny(ApiError error, JetStreamError... kinds) {

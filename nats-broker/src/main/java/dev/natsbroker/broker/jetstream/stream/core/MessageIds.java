@@ -20,14 +20,16 @@ public final class MessageIds {
     private static final long LEAST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final StreamContext context;
+    private final MessageTimes times;
     private final DedupeTable table;
     private long windowNanos;
     private byte[] last = new byte[64];
     private int lastLength;
     private Timers.@Nullable Timer timer;
 
-    public MessageIds(StreamContext context) {
+    public MessageIds(StreamContext context, MessageTimes times) {
         this.context = context;
+        this.times = times;
         this.table = context.store().ids();
         this.windowNanos = context.config().duplicateWindowNanos();
     }
@@ -42,11 +44,6 @@ public final class MessageIds {
         return table.size();
     }
 
-    /** The sequence of the oldest id that is remembered, {@link Long#MAX_VALUE} if there is none. */
-    long firstSequence() {
-        return table.size() == 0 ? Long.MAX_VALUE : table.firstSequence();
-    }
-
     /** Changes the window, for the ids that are there as well; 0 switches off. */
     public void window(long nanos) {
         windowNanos = nanos;
@@ -56,7 +53,7 @@ public final class MessageIds {
 
     /** The sequence that was stored with the message's id within the window, or 0. */
     public long find(PublishHeaders headers) {
-        expire(context.times().now());
+        expire(times.now());
         return table.find(headers.bytes(), headers.start(PublishHeader.MSG_ID), headers.length(PublishHeader.MSG_ID));
     }
 
@@ -67,7 +64,7 @@ public final class MessageIds {
     }
 
     private long firstStoredAt() {
-        return context.times().storedAt(table.firstSequence(), table.firstDateNanos());
+        return times.storedAt(table.firstSequence(), table.firstDateNanos());
     }
 
     /** A message was stored. */
@@ -112,7 +109,7 @@ public final class MessageIds {
     /** A stream to which nothing is published any more releases its ids, too. */
     private void release() {
         timer = null;
-        long now = context.times().now();
+        long now = times.now();
         expire(now);
         if (table.size() > 0 && !context.isClosed()) {
             long delay = Math.max(LEAST_NANOS, firstStoredAt() + windowNanos - now);
@@ -153,7 +150,6 @@ public final class MessageIds {
     /** Adds the ids of stored messages to those that the store has kept: it was written before ids were kept, or restored. */
     private void readMessages() {
         StreamStore store = context.store();
-        MessageTimes times = context.times();
         // Collected apart: a read may fail, and must not cost the ids that are kept.
         DedupeTable all = new DedupeTable(ThreadLocalRandom.current().nextLong());
         long from = store.firstAtOrAfter(times.date(times.now() - windowNanos));

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
+import dev.natsbroker.broker.jetstream.store.DedupeTable;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ClockWatch;
@@ -111,8 +112,9 @@ public final class MessageTimes {
     }
 
     private void step(long sequence, long latest) {
-        steps.forgetBelow(
-                Math.min(context.store().firstSequence(), context.ids().firstSequence()));
+        DedupeTable ids = context.store().ids(); // an id may outlive its message, and expires by the same clock
+        long firstId = ids.size() == 0 ? Long.MAX_VALUE : ids.firstSequence();
+        steps.forgetBelow(Math.min(context.store().firstSequence(), firstId));
         steps.add(sequence, difference, latest);
         StreamNote.of(context.store()).withClock(steps.encode()).saveIn(context.store());
     }

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.PersistMode;
 import dev.natsbroker.broker.jetstream.model.StorageType;
+import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -13,12 +14,14 @@ import org.jspecify.annotations.Nullable;
  * Answers publishers and notifies consumers once a message is durable. All answers of one stream are sent in the order of the messages.
  * Owned by the lane.
  */
-public final class StreamCommit implements CommitQueue.Waiting {
+public final class StreamCommit implements CommitState, CommitQueue.Waiting {
     private static final Consumer<ApiError> NOTHING = why -> {};
     private static final ApiError FAILED = JetStreamError.STREAM_STORE_FAILED.with(
             "the store has failed and rejects every change until the server is restarted: see its log");
 
     private final StreamContext context;
+    private final UsageReport usage;
+    private final StreamListeners listeners;
     private final CommitQueue queue;
     private final PublishAcks acks;
     private final Duplicates duplicates = new Duplicates();
@@ -30,8 +33,10 @@ public final class StreamCommit implements CommitQueue.Waiting {
 
     private boolean signalled;
 
-    public StreamCommit(StreamContext context) {
+    public StreamCommit(StreamContext context, UsageReport usage, StreamListeners listeners) {
         this.context = context;
+        this.usage = usage;
+        this.listeners = listeners;
         this.queue = context.services().commits();
         this.acks = new PublishAcks(context.host(), context.config().name());
         this.memory = context.config().storage() == StorageType.MEMORY
@@ -40,7 +45,12 @@ public final class StreamCommit implements CommitQueue.Waiting {
         this.committed = context.store().lastSequence();
     }
 
-    /** Up to where messages are durable. */
+    @Override
+    public boolean isActive() {
+        return context.isActive();
+    }
+
+    @Override
     public long committed() {
         return committed;
     }
@@ -78,12 +88,12 @@ public final class StreamCommit implements CommitQueue.Waiting {
         removed = context.store().position();
     }
 
-    /** Whether a message that was found may be shown now: neither it nor the absence of another one can be undone by a crash. */
+    @Override
     public boolean isCommitted(long sequence) {
         return sequence <= committed && (memory || queue.hasReached(removed));
     }
 
-    /** Whether everything that was done with the stream is durable. */
+    @Override
     public boolean isCommitted() {
         return memory || queue.hasReached(context.store().position());
     }
@@ -120,7 +130,12 @@ public final class StreamCommit implements CommitQueue.Waiting {
         }
     }
 
-    /** The message came while too much was waiting. */
+    /** The same for the publisher of {@code message}. */
+    public void refused(ApiError error, IncomingMessage message) {
+        refused(error, message.reply(), message.replyOffset(), message.replyLength());
+    }
+
+    /** The message arrived while the lane's queue was full. */
     public void tooMany(byte[] reply, int offset, int length) {
         if (length > 0) {
             acks.tooMany(reply, offset, length);
@@ -173,7 +188,7 @@ public final class StreamCommit implements CommitQueue.Waiting {
         whenDurable(answer, NOTHING);
     }
 
-    /** The same; {@code onFailure} runs instead if it will not become durable. */
+    @Override
     public void whenDurable(Runnable answer, Consumer<ApiError> onFailure) {
         if (memory) {
             answer.run();
@@ -235,7 +250,8 @@ public final class StreamCommit implements CommitQueue.Waiting {
     @Override
     public void settled() {
         signalled = false;
-        context.settled(committed);
+        usage.flush();
+        listeners.committed(committed);
     }
 
     private final class Duplicates implements CommitQueue.Waiting {

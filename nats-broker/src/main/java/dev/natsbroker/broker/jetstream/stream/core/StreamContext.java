@@ -1,66 +1,75 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
-import dev.natsbroker.broker.jetstream.model.ApiError;
-import java.util.List;
-import java.util.function.Consumer;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.store.StreamStore;
 
-/** A stream as its parts see it. Called on the lane. */
-public interface StreamContext extends ReadableStream {
-
-    /** The way of messages into the stream. */
-    Intake ingest();
-
-    /** Answers publishers once messages are durable. */
-    StreamCommit commit();
-
-    /** When messages were stored. */
-    MessageTimes times();
-
-    /** The message ids of the duplicate window. */
-    MessageIds ids();
-
-    /** What the stream takes of the account's limits. */
-    UsageReport usage();
-
-    /** Purges, which may take several steps. */
-    StreamPurges purges();
-
-    /** The scheduled messages. */
-    MessageSchedules schedules();
-
-    /** The consumers. */
-    List<StreamListener> listeners();
-
-    @Override
-    default boolean isCommitted() {
-        return commit().isCommitted();
+/**
+ * What all parts of a stream share: its configuration, store, lane, account and phase. Owned by the lane; any thread may read the
+ * configuration.
+ */
+public final class StreamContext {
+    private enum Phase {
+        NEW,
+        ACTIVE,
+        CLOSED
     }
 
-    @Override
-    default boolean isCommitted(long sequence) {
-        return commit().isCommitted(sequence);
+    private final StreamServices services;
+    private final StreamHost host;
+    private final StreamStore store;
+    private volatile StreamConfig config;
+    private Phase phase = Phase.NEW;
+
+    /** The context of a stream that has not started. */
+    public StreamContext(StreamServices services, StreamHost host, StreamConfig config, StreamStore store) {
+        this.services = services;
+        this.host = host;
+        this.config = config;
+        this.store = store;
     }
 
-    @Override
-    default void whenDurable(Runnable answer, Consumer<ApiError> onFailure) {
-        commit().whenDurable(answer, onFailure);
+    /** What the streams of the lane share. */
+    public StreamServices services() {
+        return services;
     }
 
-    /** Whether a consumer needs messages on the subject: if not, a stream with interest retention does not store them. */
-    boolean isWanted(byte[] subject, int offset, int length);
+    /** The stream's account and server. */
+    public StreamHost host() {
+        return host;
+    }
 
-    /** Whether the stream has ended. */
-    boolean isClosed();
+    /** The messages. */
+    public StreamStore store() {
+        return store;
+    }
 
-    /** What is answered when the store has failed. */
-    ApiError storeFailure();
+    /** The current configuration. */
+    public StreamConfig config() {
+        return config;
+    }
 
-    /** What it costs to remove a message, in the units of long work. */
-    int removalCost();
+    /** Replaces the configuration. */
+    public void config(StreamConfig next) {
+        config = next;
+    }
 
-    /** Messages up to {@code sequence} are durable. */
-    void settled(long sequence);
+    /** Marks the stream as started. */
+    public void activate() {
+        phase = Phase.ACTIVE;
+    }
 
-    /** The mirror has nearly come to the end of its origin, and may answer for it. */
-    void mirrorCaughtUp();
+    /** Marks the stream as stopped. */
+    public void close() {
+        phase = Phase.CLOSED;
+    }
+
+    /** Whether the stream has started and has not stopped. */
+    public boolean isActive() {
+        return phase == Phase.ACTIVE;
+    }
+
+    /** Whether the stream has stopped. */
+    public boolean isClosed() {
+        return phase == Phase.CLOSED;
+    }
 }

@@ -38,16 +38,16 @@ public final class StreamPurges {
             }
             try {
                 int left = purge.step(work);
-                context.usage().flush();
-                context.commit().removed();
+                usage.flush();
+                commit.removed();
                 if (left > 0) {
                     running.remove(this);
-                    told.thenRun(() -> complete(purge.removed()));
+                    notified.thenRun(() -> complete(purge.removed()));
                 }
                 return left;
             } catch (RuntimeException | Error e) {
                 running.remove(this);
-                completeExceptionally(context.store().hasFailed() ? new JetStreamException(context.storeFailure()) : e);
+                completeExceptionally(context.store().hasFailed() ? new JetStreamException(commit.failure()) : e);
                 return work;
             }
         }
@@ -57,12 +57,18 @@ public final class StreamPurges {
     private static final int SUBJECTS_OF_A_UNIT = 64;
 
     private final StreamContext context;
+    private final StreamCommit commit;
+    private final UsageReport usage;
+    private final StreamListeners listeners;
     private final List<Running> running = new ArrayList<>();
     /** Done when all consumers know of the last purge. */
-    private CompletableFuture<Void> told = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> notified = CompletableFuture.completedFuture(null);
 
-    public StreamPurges(StreamContext context) {
+    public StreamPurges(StreamContext context, StreamCommit commit, UsageReport usage, StreamListeners listeners) {
         this.context = context;
+        this.commit = commit;
+        this.usage = usage;
+        this.listeners = listeners;
     }
 
     /**
@@ -81,22 +87,22 @@ public final class StreamPurges {
         begin(EVERYTHING, context.store().lastSequence() + 1, 0);
     }
 
-    /** Tells the consumers of a purge that is done, in steps: each of them counts again what is left for it. */
-    public void tell(byte[] filter, long from, long to) {
+    /** Notifies the consumers of a completed purge, in steps: each recounts its pending messages. */
+    public void notifyConsumers(byte[] filter, long from, long to) {
         StreamStore store = context.store();
-        List<StreamListener> listeners = List.copyOf(context.listeners());
+        List<StreamListener> consumers = listeners.snapshot();
         int cost = 1 + (int) Math.min(IncrementalTasks.TURN, store.subjectCount() / SUBJECTS_OF_A_UNIT);
         CompletableFuture<Void> done = new CompletableFuture<>();
-        told = done;
+        notified = done;
         int[] next = {0};
         context.services().work().begin(work -> {
             int left = work;
             boolean isMore = false;
             try {
-                for (; left > 0 && next[0] < listeners.size(); left -= cost) {
-                    listeners.get(next[0]++).purged(filter, from, to, store.firstSequence());
+                for (; left > 0 && next[0] < consumers.size(); left -= cost) {
+                    consumers.get(next[0]++).purged(filter, from, to, store.firstSequence());
                 }
-                isMore = next[0] < listeners.size();
+                isMore = next[0] < consumers.size();
             } finally {
                 if (!isMore) {
                     done.complete(null);
@@ -106,7 +112,13 @@ public final class StreamPurges {
         });
     }
 
-    /** Whether a purge is half done. */
+    /** Moves consumers to the stream's first sequence after a purge that removed nothing. */
+    public void purgedNothing() {
+        listeners.purged(
+                EVERYTHING, 0, context.store().lastSequence(), context.store().firstSequence());
+    }
+
+    /** Whether a purge is in progress. */
     public boolean isRunning() {
         return !running.isEmpty();
     }

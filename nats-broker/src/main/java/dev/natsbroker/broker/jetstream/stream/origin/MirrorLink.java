@@ -9,8 +9,11 @@ import dev.natsbroker.broker.jetstream.model.StreamSource;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
+import dev.natsbroker.broker.jetstream.stream.core.Intake;
+import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
+import dev.natsbroker.broker.jetstream.stream.core.UsageReport;
 import dev.natsbroker.broker.jetstream.stream.message.DeliveryReply;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
@@ -27,10 +30,22 @@ final class MirrorLink extends OriginLink {
     /** With less than this to come, the mirror answers direct gets for its origin. */
     private static final int CAUGHT_UP = 10;
 
+    private final Intake ingest;
+    private final UsageReport usage;
+    private final Runnable onCaughtUp;
     private final IncomingMessage incoming = new IncomingMessage();
 
-    MirrorLink(StreamContext context, StreamSource source) {
-        super(context, source);
+    MirrorLink(
+            StreamContext context,
+            Intake ingest,
+            StreamCommit commit,
+            UsageReport usage,
+            StreamSource source,
+            Runnable onCaughtUp) {
+        super(context, commit, source);
+        this.ingest = ingest;
+        this.usage = usage;
+        this.onCaughtUp = onCaughtUp;
     }
 
     @Override
@@ -86,7 +101,7 @@ final class MirrorLink extends OriginLink {
             } catch (StoreFullException e) {
                 return false;
             }
-            context.commit().advanced(delivered);
+            commit.advanced(delivered);
         }
         originSequence = store.lastSequence();
         return true;
@@ -112,7 +127,7 @@ final class MirrorLink extends OriginLink {
             return false;
         }
         try {
-            context.ingest().append(sequence, delivery.timeNanos(), incoming);
+            ingest.mirror(sequence, delivery.timeNanos(), incoming);
         } catch (StoreFullException e) {
             return false;
         }
@@ -121,10 +136,10 @@ final class MirrorLink extends OriginLink {
         return true;
     }
 
-    /** Why account or server cannot take the copy; null if they can. A mirror that is at its {@code max_bytes} makes room by itself. */
+    /** Why account or server cannot take the copy; null if they can. A mirror that is at its {@code max_bytes} frees space by itself. */
     private StreamHost.@Nullable Refusal spaceFor(NewMessage message) {
         long size = context.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
-        StreamHost.Refusal refusal = context.usage().spaceFor(size);
+        StreamHost.Refusal refusal = usage.spaceFor(size);
         long max = context.config().maxBytes();
         boolean displaces = max > 0 && context.store().bytes() + size > max;
         return displaces && refusal != StreamHost.Refusal.NO_TIER ? null : refusal;
@@ -149,7 +164,7 @@ final class MirrorLink extends OriginLink {
     @Override
     void caughtUpTo(long pending) {
         if (pending < CAUGHT_UP) {
-            context.mirrorCaughtUp();
+            onCaughtUp.run();
         }
     }
 

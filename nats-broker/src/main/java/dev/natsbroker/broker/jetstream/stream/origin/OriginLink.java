@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.model.StreamConsumerSource;
 import dev.natsbroker.broker.jetstream.model.StreamSource;
+import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.DeliveryReply;
 import dev.natsbroker.broker.message.Message;
@@ -37,6 +38,7 @@ abstract class OriginLink {
     private static final byte[] NO_CONSUMER = {};
 
     final StreamContext context;
+    final StreamCommit commit;
     final StreamSource source;
     final OriginTransforms transforms;
     final Nuid names;
@@ -65,8 +67,9 @@ abstract class OriginLink {
     private Timers.@Nullable Timer health;
     private boolean stopped;
 
-    OriginLink(StreamContext context, StreamSource source) {
+    OriginLink(StreamContext context, StreamCommit commit, StreamSource source) {
         this.context = context;
+        this.commit = commit;
         this.source = source;
         this.transforms = new OriginTransforms(source);
         this.names = new Nuid(context.services().random());
@@ -251,7 +254,7 @@ abstract class OriginLink {
                             + originSequence + "\r\n\r\n")
                     .getBytes(StandardCharsets.US_ASCII);
             // It may stand for acknowledgements, so that the origin forgets what is not safe here yet.
-            context.commit().whenDurable(() -> send(to, block));
+            commit.whenDurable(() -> send(to, block));
         } else if (status.lastDelivery() > 0 && status.lastDelivery() != deliverySequence) {
             retry();
         } else if (status.stalledReply().length > 0) {

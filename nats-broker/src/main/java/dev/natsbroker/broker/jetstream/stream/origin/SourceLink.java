@@ -9,6 +9,7 @@ import dev.natsbroker.broker.jetstream.model.StreamSource;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.Intake;
+import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.DeliveryReply;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class SourceLink extends OriginLink {
     private static final int API_LEVEL = 5;
 
+    private final Intake ingest;
     private final String index;
     private final String header;
     private final String range;
@@ -40,8 +42,15 @@ final class SourceLink extends OriginLink {
     private boolean knowsPlace;
 
     /** @param isNamedTwice whether the configuration has more sources of the same stream */
-    SourceLink(StreamContext context, StreamSource source, boolean isNamedTwice, SourcePositions places) {
-        super(context, source);
+    SourceLink(
+            StreamContext context,
+            Intake ingest,
+            StreamCommit commit,
+            StreamSource source,
+            boolean isNamedTwice,
+            SourcePositions places) {
+        super(context, commit, source);
+        this.ingest = ingest;
         this.places = places;
         this.index = SourceHeader.indexOf(source);
         this.header = SourceHeader.streamOf(source) + ' ';
@@ -180,19 +189,8 @@ final class SourceLink extends OriginLink {
                 .remove(PublishHeader.STREAM_SOURCE.headerName())
                 .add(PublishHeader.STREAM_SOURCE.headerName(), headerOf(target, sequence)));
         transforms.apply(target, context.services().random());
-        Intake ingest = context.ingest();
         ingest.transform(incoming);
-        if (ingest.check(incoming) != null) {
-            return false;
-        }
-        if (incoming.duplicateOf() > 0) {
-            return true;
-        }
-        long stored = ingest.isWanted(incoming) ? ingest.store(incoming) : ingest.skip(incoming);
-        if (stored > 0) {
-            ingest.acknowledge(stored, incoming);
-        }
-        return stored > 0;
+        return ingest.publish(incoming) > 0 || incoming.duplicateOf() > 0;
     }
 
     private String headerOf(NewMessage target, long sequence) {

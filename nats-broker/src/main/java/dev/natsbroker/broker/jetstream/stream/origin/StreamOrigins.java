@@ -3,7 +3,10 @@ package dev.natsbroker.broker.jetstream.stream.origin;
 import dev.natsbroker.broker.jetstream.info.StreamSourceInfo;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamSource;
+import dev.natsbroker.broker.jetstream.stream.core.Intake;
+import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
+import dev.natsbroker.broker.jetstream.stream.core.UsageReport;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -16,13 +19,23 @@ import org.jspecify.annotations.Nullable;
 /** Where a stream gets messages from besides its subjects: the stream that it mirrors, or its sources. Owned by the lane. */
 public final class StreamOrigins {
     private final StreamContext context;
+    private final Intake ingest;
+    private final StreamCommit commit;
+    private final UsageReport usage;
+    private final Runnable onMirrorCaughtUp;
     private final Map<String, SourceLink> sources = new LinkedHashMap<>();
     private final List<SourceScan> scans = new ArrayList<>();
     private final SourcePositions places;
     private @Nullable MirrorLink mirror;
 
-    public StreamOrigins(StreamContext context) {
+    /** The origins of a stream; {@code onMirrorCaughtUp} runs when a mirror is close enough to its origin to answer its direct gets. */
+    public StreamOrigins(
+            StreamContext context, Intake ingest, StreamCommit commit, UsageReport usage, Runnable onMirrorCaughtUp) {
         this.context = context;
+        this.ingest = ingest;
+        this.commit = commit;
+        this.usage = usage;
+        this.onMirrorCaughtUp = onMirrorCaughtUp;
         this.places = new SourcePositions(context, sources.values());
     }
 
@@ -36,7 +49,7 @@ public final class StreamOrigins {
     }
 
     private void startMirror(StreamSource origin) {
-        MirrorLink link = new MirrorLink(context, origin);
+        MirrorLink link = new MirrorLink(context, ingest, commit, usage, origin, onMirrorCaughtUp);
         mirror = link;
         link.connectSoon();
     }
@@ -53,7 +66,8 @@ public final class StreamOrigins {
         for (StreamSource source : configured) {
             String index = SourceHeader.indexOf(source);
             if (!sources.containsKey(index)) {
-                SourceLink link = new SourceLink(context, source, namedTwice.contains(source.name()), places);
+                SourceLink link =
+                        new SourceLink(context, ingest, commit, source, namedTwice.contains(source.name()), places);
                 sources.put(index, link);
                 added.add(link);
             }

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.stream.read;
 
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
-import dev.natsbroker.broker.jetstream.stream.core.ReadableStream;
+import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 
 /**
  * How much of a batch was sent, in this step and in all: a step is short enough for others not to notice it. Owned by the lane.
@@ -10,7 +10,7 @@ final class BatchStep {
     private static final int MESSAGES_MAX = 256;
     private static final long BYTES_MAX = 256 << 10;
 
-    private final ReadableStream context;
+    private final StreamContext context;
     private final byte[] reply;
     private final long messagesMax;
     private final long bytesMax;
@@ -20,7 +20,7 @@ final class BatchStep {
     private long bytesBefore;
 
     /** @param messagesMax how many messages the batch may have */
-    BatchStep(ReadableStream context, MessageGetRequest request, long messagesMax, byte[] reply) {
+    BatchStep(StreamContext context, MessageGetRequest request, long messagesMax, byte[] reply) {
         this.context = context;
         this.reply = reply;
         this.messagesMax = messagesMax;

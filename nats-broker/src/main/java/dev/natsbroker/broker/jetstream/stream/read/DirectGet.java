@@ -4,7 +4,8 @@ import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
-import dev.natsbroker.broker.jetstream.stream.core.ReadableStream;
+import dev.natsbroker.broker.jetstream.stream.core.CommitState;
+import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
 import dev.natsbroker.broker.json.GoJsonException;
@@ -40,16 +41,18 @@ public final class DirectGet {
     /** Tokens in front of the subject: {@code $JS.API.DIRECT.GET.<stream>}. */
     private static final int PREFIX_TOKENS = 5;
 
-    private final ReadableStream context;
+    private final StreamContext context;
+    private final CommitState commits;
     private final DirectReply replies;
     private final DirectGetBatch batches;
     private final StoredMessage stored = new StoredMessage();
     private final PublishHeaders headers = new PublishHeaders();
 
-    public DirectGet(ReadableStream context) {
+    public DirectGet(StreamContext context, CommitState commits) {
         this.context = context;
+        this.commits = commits;
         this.replies = new DirectReply(context);
-        this.batches = new DirectGetBatch(context, replies);
+        this.batches = new DirectGetBatch(context, commits, replies);
     }
 
     /** Takes requests whose body says which message is requested. */
@@ -94,19 +97,19 @@ public final class DirectGet {
 
     /** Returns whether to answer. A request that has waited while the stream stopped here is left to the other replicas. */
     private boolean admit(Message message) {
-        if (message.hasReply() && !context.isActive() && context.host().isReplicated()) {
+        if (message.hasReply() && !commits.isActive() && context.host().isReplicated()) {
             new HeldGet(context.host(), requests(), message).passOn();
         }
-        return message.hasReply() && context.isActive();
+        return message.hasReply() && commits.isActive();
     }
 
     private void batch(MessageGetRequest request, Message message) {
         byte[] reply = replyOf(message);
         long last = context.store().lastSequence();
-        if (context.isCommitted() || context.store().isFull()) { // then nobody knows when the rest will be durable
-            batches.answer(request, Math.min(last, context.committed()), reply);
+        if (commits.isCommitted() || context.store().isFull()) { // then nobody knows when the rest will be durable
+            batches.answer(request, Math.min(last, commits.committed()), reply);
         } else {
-            context.whenDurable(() -> batches.answer(request, last, reply), why -> notDurable(reply));
+            commits.whenDurable(() -> batches.answer(request, last, reply), why -> notDurable(reply));
         }
     }
 
@@ -213,22 +216,22 @@ public final class DirectGet {
     private void send(boolean found, boolean withoutHeaders, Message message) {
         if (!found) {
             notFound(message);
-        } else if (context.isCommitted(stored.sequence())) {
+        } else if (commits.isCommitted(stored.sequence())) {
             write(stored, withoutHeaders, message.buffer(), message.replyOffset(), message.replyLength());
         } else {
             byte[] reply = replyOf(message);
             StoredMessage copy = copyOf(stored);
-            context.whenDurable(() -> write(copy, withoutHeaders, reply, 0, reply.length), why -> notDurable(reply));
+            commits.whenDurable(() -> write(copy, withoutHeaders, reply, 0, reply.length), why -> notDurable(reply));
         }
     }
 
     /** The message may have been deleted just now, which a crash could undo. */
     private void notFound(Message message) {
-        if (context.isCommitted()) {
+        if (commits.isCommitted()) {
             status(NOT_FOUND, message);
         } else {
             byte[] reply = replyOf(message);
-            context.whenDurable(() -> notFound(reply), why -> notDurable(reply));
+            commits.whenDurable(() -> notFound(reply), why -> notDurable(reply));
         }
     }
 

@@ -1,7 +1,8 @@
 package dev.natsbroker.broker.jetstream.stream.read;
 
 import dev.natsbroker.broker.jetstream.store.MissingMessageException;
-import dev.natsbroker.broker.jetstream.stream.core.ReadableStream;
+import dev.natsbroker.broker.jetstream.stream.core.CommitState;
+import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -23,13 +24,15 @@ final class DirectGetBatch {
 
     private record Pending(Answer answer, byte[] reply) {}
 
-    private final ReadableStream context;
+    private final StreamContext context;
+    private final CommitState commits;
     private final DirectReply replies;
     private final Deque<Pending> answers = new ArrayDeque<>();
     private boolean isGoingOn;
 
-    DirectGetBatch(ReadableStream context, DirectReply replies) {
+    DirectGetBatch(StreamContext context, CommitState commits, DirectReply replies) {
         this.context = context;
+        this.commits = commits;
         this.replies = replies;
     }
 
@@ -54,7 +57,7 @@ final class DirectGetBatch {
 
     private void step() {
         isGoingOn = false;
-        if (!context.isActive()) {
+        if (!commits.isActive()) {
             if (context.host().isReplicated()) { // another replica can answer
                 answers.forEach(pending -> refuse(pending.reply));
             }

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.stream.read;
 
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
-import dev.natsbroker.broker.jetstream.stream.core.ReadableStream;
+import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.jetstream.stream.message.TimeText;
 import dev.natsbroker.broker.message.Digits;
@@ -28,7 +28,7 @@ final class DirectReply {
     private final byte[] stream;
     private final TimeText time = new TimeText();
 
-    DirectReply(ReadableStream context) {
+    DirectReply(StreamContext context) {
         this.host = context.host();
         this.stream = ascii("Nats-Stream: " + context.config().name() + "\r\nNats-Subject: ");
     }

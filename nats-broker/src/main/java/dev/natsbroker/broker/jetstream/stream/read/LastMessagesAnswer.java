@@ -4,7 +4,7 @@ import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.core.IncrementalTasks;
-import dev.natsbroker.broker.jetstream.stream.core.ReadableStream;
+import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -46,7 +46,7 @@ final class LastMessagesAnswer implements DirectGetBatch.Answer {
     private int next;
     private long last;
 
-    LastMessagesAnswer(ReadableStream context, DirectReply replies, MessageGetRequest request, long end, byte[] reply) {
+    LastMessagesAnswer(StreamContext context, DirectReply replies, MessageGetRequest request, long end, byte[] reply) {
         this.store = context.store();
         this.replies = replies;
         this.request = request;

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.stream.read;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
-import dev.natsbroker.broker.jetstream.stream.core.ReadableStream;
+import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 
 /** The next messages from a sequence or a time on. Owned by the lane. */
 final class RangeAnswer implements DirectGetBatch.Answer {
@@ -21,7 +21,7 @@ final class RangeAnswer implements DirectGetBatch.Answer {
     private long pending;
     private long last;
 
-    RangeAnswer(ReadableStream context, DirectReply replies, MessageGetRequest request, long end, byte[] reply) {
+    RangeAnswer(StreamContext context, DirectReply replies, MessageGetRequest request, long end, byte[] reply) {
         this.store = context.store();
         this.replies = replies;
         this.request = request;

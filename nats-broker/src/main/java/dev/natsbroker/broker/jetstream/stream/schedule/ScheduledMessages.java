@@ -1,12 +1,11 @@
 package dev.natsbroker.broker.jetstream.stream.schedule;
 
-import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
-import dev.natsbroker.broker.jetstream.stream.core.MessageSchedules;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
+import dev.natsbroker.broker.jetstream.stream.core.StreamPurges;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
@@ -20,8 +19,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Nothing but the messages is kept: what is due when follows from the schedules and from what they have published. Owned by the
  * lane, on whose timers it runs.
  */
-public final class ScheduledMessages implements MessageSchedules {
+public final class ScheduledMessages {
     private static final long LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -37,7 +36,7 @@ public final class ScheduledMessages implements MessageSchedules {
     private static final int TURN = 1_024;
 
     private final StreamContext context;
-    private final ScheduleChecks checks;
+    private final StreamPurges purges;
     private final ScheduledPublish publish;
     private final ScheduleTable table = new ScheduleTable();
     private final ClockWatch watch;
@@ -49,20 +48,15 @@ public final class ScheduledMessages implements MessageSchedules {
     private boolean scanning;
     private boolean closed;
 
-    /** The schedules of {@code stream}; to be installed before it starts. */
-    public ScheduledMessages(StreamContext context) {
+    /** The schedules of a stream; {@code publisher} checks and stores the messages that they produce. */
+    public ScheduledMessages(StreamContext context, StreamPurges purges, Consumer<IncomingMessage> publisher) {
         this.context = context;
-        this.checks = new ScheduleChecks(context);
-        this.publish = new ScheduledPublish(context);
+        this.purges = purges;
+        this.publish = new ScheduledPublish(context, publisher);
         this.watch = new ClockWatch(context.services().clock());
     }
 
-    @Override
-    public @Nullable ApiError check(IncomingMessage incoming) {
-        return checks.check(incoming, Map.of());
-    }
-
-    @Override
+    /** A message with known headers was stored. */
     public void stored(long sequence, IncomingMessage incoming) {
         NewMessage target = incoming.message();
         take(sequence, target.timeNanos, subjectOf(target), incoming.headers());
@@ -80,7 +74,7 @@ public final class ScheduledMessages implements MessageSchedules {
         byte[] scheduler = from.copy(PublishHeader.SCHEDULER);
         StreamStore store = context.store();
         if (scheduler.length > 0 && store.countOf(scheduler, 0, scheduler.length) > 0) {
-            context.purges().begin(scheduler, sequence + 1, 0);
+            purges.begin(scheduler, sequence + 1, 0);
         }
     }
 
@@ -120,14 +114,14 @@ public final class ScheduledMessages implements MessageSchedules {
         }
     }
 
-    @Override
+    /** A message without known headers was stored: it replaces a schedule on its subject. */
     public void storedPlain(long sequence, byte[] subject, int offset, int length) {
         if (table.size() > 0) {
             forget(ScheduleChecks.key(subject, offset, length), sequence);
         }
     }
 
-    @Override
+    /** A message was removed. */
     public void removed(long sequence, byte[] subject, int offset, int length) {
         if (table.size() > 0) {
             String key = ScheduleChecks.key(subject, offset, length);
@@ -138,7 +132,7 @@ public final class ScheduledMessages implements MessageSchedules {
         }
     }
 
-    @Override
+    /** Messages were purged. */
     public void purged(byte[] filter, long fromSequence, long toSequence) {
         if (table.size() > 0) {
             table.removeIf(entry -> entry.sequence() >= fromSequence
@@ -147,7 +141,7 @@ public final class ScheduledMessages implements MessageSchedules {
         }
     }
 
-    @Override
+    /** Finds the schedules among the stored messages, once the configuration allows schedules. */
     public void recover() {
         if (context.config().allowMsgSchedules() && !recovered) {
             recovered = true;
@@ -206,12 +200,7 @@ public final class ScheduledMessages implements MessageSchedules {
         return !of.hasValue(PublishHeader.SCHEDULER);
     }
 
-    @Override
-    public void streamUpdated() {
-        recover();
-    }
-
-    @Override
+    /** Stops the timer for good. */
     public void close() {
         closed = true;
         stop();

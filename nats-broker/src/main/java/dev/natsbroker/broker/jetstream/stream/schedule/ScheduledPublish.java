@@ -15,6 +15,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the message that a schedule publishes when its time has come, and puts it into the stream. Owned by the lane. */
@@ -23,6 +24,7 @@ final class ScheduledPublish {
     private static final byte[] NOTHING = {};
 
     private final StreamContext context;
+    private final Consumer<IncomingMessage> publisher;
     private final StoredMessage schedule = new StoredMessage();
     private final StoredMessage source = new StoredMessage();
     private final PublishHeaders headers = new PublishHeaders();
@@ -30,8 +32,9 @@ final class ScheduledPublish {
     private final IncomingMessage incoming = new IncomingMessage();
     private final TimeText utc = new TimeText();
 
-    ScheduledPublish(StreamContext context) {
+    ScheduledPublish(StreamContext context, Consumer<IncomingMessage> publisher) {
         this.context = context;
+        this.publisher = publisher;
     }
 
     /** Publishes; returns false if the message is no schedule any more. The stream's checks may still refuse what is published. */
@@ -56,7 +59,7 @@ final class ScheduledPublish {
         byte[] payload = Arrays.copyOfRange(
                 content.buffer(), content.payloadOffset(), content.payloadOffset() + content.payloadLength());
         incoming.take(target, headerBlock, payload, true);
-        context.ingest().publish(incoming);
+        publisher.accept(incoming);
         return true;
     }
 

@@ -269,13 +269,13 @@ class IncrementalTasksTest {
                     .ask(() -> {
                         var purge = s.stream().operations().purge("", 15_001, 0);
                         assertThat(purge).isNotDone();
-                        assertThat(s.stream().emptyBelow()).isEqualTo(15_001);
+                        assertThat(s.stream().purges().emptyBelow()).isEqualTo(15_001);
                         return true;
                     })
                     .join();
             s.lane().drain();
 
-            assertThat(s.lane().ask(s.stream()::emptyBelow)).isZero();
+            assertThat(s.lane().ask(s.stream().purges()::emptyBelow)).isZero();
             assertThat(s.state().firstSequence()).isEqualTo(15_001);
         }
     }
@@ -310,8 +310,10 @@ class IncrementalTasksTest {
             assertThat(found.end()).isEqualTo(2L * subjects);
             long[] lasts = s.lane()
                     .ask(() -> found.during(() -> {
-                        assertThat(s.stream().filterOf(List.of("s.*"))).isSameAs(found.filter());
-                        return Objects.requireNonNull(s.stream().readyLasts()).lasts();
+                        assertThat(s.stream().filters().filterOf(List.of("s.*")))
+                                .isSameAs(found.filter());
+                        return Objects.requireNonNull(s.stream().filters().withLasts())
+                                .lasts();
                     }));
             assertThat(lasts).hasSize(subjects).isSorted().contains(1, subjects + 2, 2 * subjects);
         }

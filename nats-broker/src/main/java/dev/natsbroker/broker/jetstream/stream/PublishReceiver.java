@@ -1,0 +1,109 @@
+package dev.natsbroker.broker.jetstream.stream;
+
+import dev.natsbroker.broker.jetstream.store.NewMessage;
+import dev.natsbroker.broker.jetstream.stream.batch.StreamBatches;
+import dev.natsbroker.broker.jetstream.stream.check.PublishChecks;
+import dev.natsbroker.broker.jetstream.stream.check.TraceErrors;
+import dev.natsbroker.broker.jetstream.stream.core.MessageIds;
+import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
+import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
+import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
+import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
+import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
+import dev.natsbroker.broker.lane.LaneReceiver;
+import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.StreamOutcome;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/** Receives what clients publish to the subjects of a stream, and passes it to a batch or to {@link Ingest}. Owned by the lane. */
+final class PublishReceiver implements LaneReceiver {
+    private final StreamContext context;
+    private final Ingest ingest;
+    private final StreamBatches batches;
+    private final PublishChecks checks;
+    private final MessageIds ids;
+    private final StreamCommit commit;
+    private final IncomingMessage incoming = new IncomingMessage();
+    private boolean isFailureLogged;
+
+    PublishReceiver(
+            StreamContext context,
+            Ingest ingest,
+            StreamBatches batches,
+            PublishChecks checks,
+            MessageIds ids,
+            StreamCommit commit) {
+        this.context = context;
+        this.ingest = ingest;
+        this.batches = batches;
+        this.checks = checks;
+        this.ids = ids;
+        this.commit = commit;
+    }
+
+    @Override
+    public void receive(Message message) {
+        if (context.isActive()) {
+            incoming.take(message);
+            ingest.transform(incoming);
+            dispatch();
+        } else if (context.host().isReplicated()) {
+            commit.tooLate(message.buffer(), message.replyOffset(), message.replyLength());
+        }
+    }
+
+    private void dispatch() {
+        try {
+            if (incoming.isOfFastBatch()) {
+                batches.fast(incoming);
+            } else if (incoming.headers().hasValue(PublishHeader.BATCH_ID)) {
+                batches.atomic(incoming);
+            } else {
+                ingest.publish(incoming);
+            }
+        } catch (RuntimeException e) {
+            if (!context.store().hasFailed()) {
+                throw e;
+            }
+            logFailure(e);
+            commit.refused(commit.failure(), incoming);
+        }
+    }
+
+    private void logFailure(RuntimeException cause) {
+        StreamServices services = context.services();
+        if (!isFailureLogged && services.commits().failure() == null) { // a journal logs its own failure
+            isFailureLogged = true;
+            String name = context.host().account() + " > " + context.config().name();
+            services.log().error("JetStream: stream '" + name + "' takes no more messages: " + cause.getMessage());
+        }
+    }
+
+    @Override
+    public void refused(Message message) {
+        commit.tooMany(message.buffer(), message.replyOffset(), message.replyLength());
+    }
+
+    @Override
+    public @Nullable StreamOutcome foresee(Message message) {
+        if (!context.isActive()) {
+            return null;
+        }
+        incoming.take(message);
+        ingest.transform(incoming);
+        PublishChecks.Verdict verdict = checks.check(incoming);
+        String error = switch (verdict) {
+            case REFUSE ->
+                TraceErrors.textOf(checks, incoming, ids, context.store().lastSequence());
+            case DUPLICATE -> "msgid is duplicate";
+            case STORE, SKIP -> null;
+        };
+        NewMessage target = incoming.message();
+        String subject = new String(target.subject, target.subjectOffset, target.subjectLength, StandardCharsets.UTF_8);
+        boolean showsSubject =
+                error == null || verdict == PublishChecks.Verdict.REFUSE && TraceErrors.showsSubject(checks.error());
+        return new StreamOutcome(
+                context.config().name(), showsSubject ? subject : null, verdict == PublishChecks.Verdict.SKIP, error);
+    }
+}
