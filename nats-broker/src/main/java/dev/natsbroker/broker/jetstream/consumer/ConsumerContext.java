@@ -5,7 +5,7 @@ import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
+import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 /** What the parts of one consumer share. Owned by the stream's lane. */
 final class ConsumerContext {
     final Stream stream;
-    final StreamStore store;
+    final ReadableStore store;
     final StreamHost host;
     final String streamName;
     final String name;

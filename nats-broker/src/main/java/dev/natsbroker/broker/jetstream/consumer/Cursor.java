@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
+import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import java.util.Arrays;
 
@@ -13,7 +13,7 @@ final class Cursor {
     private static final long[] NO_LIST = {};
 
     private final ConsumerContext context;
-    private final StreamStore store;
+    private final ReadableStore store;
     private long position = 1;
     private long[] list = NO_LIST;
     private int listAt;

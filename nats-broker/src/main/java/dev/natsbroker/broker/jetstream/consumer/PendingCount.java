@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
-import dev.natsbroker.broker.jetstream.store.StreamStore;
+import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 
 /**
@@ -12,7 +12,7 @@ final class PendingCount {
     private static final int ONE_BY_ONE_MAX = 1_024;
 
     private final ConsumerContext context;
-    private final StreamStore store;
+    private final ReadableStore store;
     private long count;
     /** Messages up to this sequence are in the count. */
     private long countedTo;

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.consumer;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.IncrementalTask;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
+import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.stream.LastOfSubjects;
 import dev.natsbroker.broker.jetstream.stream.ReadyFilter;
 import java.time.Instant;
@@ -12,7 +12,7 @@ import java.util.Arrays;
 /** Where a consumer begins, by its deliver policy, and where it goes on after a restart. Owned by the lane. */
 final class StartPosition {
     private final ConsumerContext context;
-    private final StreamStore store;
+    private final ReadableStore store;
 
     StartPosition(ConsumerContext context) {
         this.context = context;

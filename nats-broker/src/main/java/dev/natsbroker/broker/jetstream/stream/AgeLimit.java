@@ -3,8 +3,8 @@ package dev.natsbroker.broker.jetstream.stream;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.jetstream.store.WritableStore;
 import dev.natsbroker.broker.jetstream.stream.core.MessageTimes;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamListeners;
@@ -45,6 +45,7 @@ final class AgeLimit {
     private static final byte[] KV_PURGE = "PURGE".getBytes(StandardCharsets.US_ASCII);
 
     private final StreamContext context;
+    private final WritableStore store;
     private final MessageTimes times;
     private final StreamListeners listeners;
     private final UsageReport usage;
@@ -71,6 +72,7 @@ final class AgeLimit {
             UsageReport usage,
             MarkerWriter markers) {
         this.context = context;
+        this.store = context.store();
         this.times = times;
         this.listeners = listeners;
         this.usage = usage;
@@ -95,7 +97,6 @@ final class AgeLimit {
     }
 
     private void forgetGone() {
-        StreamStore store = context.store();
         if (ttls.size() > 2 * store.messages() + GONE_MAX) {
             ttls.retain(store::has);
         }
@@ -121,7 +122,7 @@ final class AgeLimit {
     /** Finds the TTLs of the messages that are there; what is stored meanwhile is known. Then removes what is too old. */
     private void recoverTtls() {
         ttls.clear();
-        long last = context.store().lastSequence();
+        long last = store.lastSequence();
         long[] next = {1};
         context.services().work().begin(work -> {
             int left = work;
@@ -138,7 +139,6 @@ final class AgeLimit {
 
     /** Returns where to go on, 0 at the end. */
     private long recoverTtl(long from, long last) {
-        StreamStore store = context.store();
         long sequence = store.nextMatching(SubjectFilter.ALL, from);
         if (sequence == 0 || sequence > last) {
             return 0;
@@ -227,7 +227,6 @@ final class AgeLimit {
     /** Points at the first message that can expire by age; returns when it does. */
     private long nextByAge() {
         long maxAge = context.config().maxAgeNanos();
-        StreamStore store = context.store();
         if (maxAge <= 0 || store.messages() == 0) {
             return Long.MAX_VALUE;
         }
@@ -270,7 +269,7 @@ final class AgeLimit {
             if (deadlines.next() > now) {
                 return left;
             }
-            if (context.store().read(deadlines.poll(), message)) {
+            if (store.read(deadlines.poll(), message)) {
                 expire();
             }
         }
@@ -279,7 +278,6 @@ final class AgeLimit {
 
     /** Removes the message that {@link #message} shows. */
     private void expire() {
-        StreamStore store = context.store();
         byte[] bytes = message.buffer();
         int start = message.subjectOffset();
         int length = message.subjectLength();

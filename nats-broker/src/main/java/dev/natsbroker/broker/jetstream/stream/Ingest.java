@@ -4,7 +4,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
+import dev.natsbroker.broker.jetstream.store.WritableStore;
 import dev.natsbroker.broker.jetstream.stream.check.PublishChecks;
 import dev.natsbroker.broker.jetstream.stream.core.Intake;
 import dev.natsbroker.broker.jetstream.stream.core.MessageTimes;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Ingest implements Intake {
     private final StreamContext context;
-    private final StreamStore store;
+    private final WritableStore store;
     private final PublishChecks checks;
     private final StreamListeners listeners;
     private final MessageTimes times;

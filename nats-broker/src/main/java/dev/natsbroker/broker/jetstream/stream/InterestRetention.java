@@ -3,8 +3,8 @@ package dev.natsbroker.broker.jetstream.stream;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.jetstream.store.WritableStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamListeners;
@@ -20,6 +20,7 @@ final class InterestRetention {
     private static final int COST = 4;
 
     private final StreamContext context;
+    private final WritableStore store;
     private final StreamListeners listeners;
     private final StreamPurges purges;
     private final StreamCommit commit;
@@ -33,6 +34,7 @@ final class InterestRetention {
             StreamCommit commit,
             UsageReport usage) {
         this.context = context;
+        this.store = context.store();
         this.listeners = listeners;
         this.purges = purges;
         this.commit = commit;
@@ -42,9 +44,9 @@ final class InterestRetention {
     /** A consumer no longer needs {@code sequence}. Returns whether the message was removed. */
     boolean acknowledged(long sequence) {
         boolean removed = context.config().retention() != RetentionPolicy.LIMITS
-                && context.store().readSubject(sequence, message)
+                && store.readSubject(sequence, message)
                 && !listeners.needs(message)
-                && context.store().remove(sequence, false);
+                && store.remove(sequence, false);
         if (removed) {
             usage.shrunk();
             commit.removed();
@@ -63,7 +65,7 @@ final class InterestRetention {
         if (listeners.isEmpty()) {
             purges.beginAll();
         } else {
-            beginSweep(filter, fromSequence, context.store().lastSequence(), stored -> !listeners.needs(stored));
+            beginSweep(filter, fromSequence, store.lastSequence(), stored -> !listeners.needs(stored));
         }
     }
 
@@ -72,7 +74,7 @@ final class InterestRetention {
      * in memory or its file is damaged: messages that no other one listens to stay for the application that creates it again.
      */
     void recover() {
-        if (!isOn() || context.store().damage() != null) {
+        if (!isOn() || store.damage() != null) {
             return;
         }
         if (context.host().isReplicated()) {
@@ -88,7 +90,7 @@ final class InterestRetention {
     }
 
     private void beginSweep(SubjectFilter filter, long fromSequence, long last, Predicate<StoredMessage> isSpent) {
-        long[] next = {Math.max(fromSequence, context.store().firstSequence())};
+        long[] next = {Math.max(fromSequence, store.firstSequence())};
         context.services().work().begin(work -> {
             int left = work;
             while (left > 0 && next[0] > 0 && isOn()) {
@@ -107,7 +109,6 @@ final class InterestRetention {
 
     /** Looks at one message; returns where to go on, 0 at the end. */
     private long sweep(SubjectFilter filter, long from, long last, Predicate<StoredMessage> isSpent) {
-        StreamStore store = context.store();
         long sequence = store.nextMatching(filter, from);
         if (sequence == 0 || sequence > last) {
             return 0;

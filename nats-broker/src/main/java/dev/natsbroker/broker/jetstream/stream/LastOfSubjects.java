@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.jetstream.stream;
 
 import dev.natsbroker.broker.jetstream.store.IncrementalTask;
+import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import java.util.Arrays;
 
@@ -11,7 +11,7 @@ import java.util.Arrays;
  * is for whoever has it when all are found.
  */
 public final class LastOfSubjects implements IncrementalTask {
-    private final StreamStore store;
+    private final ReadableStore store;
     private final SubjectFilter filter;
     private final long end;
     private final StoredMessage message = new StoredMessage();
@@ -20,7 +20,7 @@ public final class LastOfSubjects implements IncrementalTask {
     private int count;
 
     /** The last messages up to {@code end}; what comes after is nobody's last one here. */
-    public LastOfSubjects(StreamStore store, SubjectFilter filter, long end) {
+    public LastOfSubjects(ReadableStore store, SubjectFilter filter, long end) {
         this.store = store;
         this.filter = filter;
         this.end = end;

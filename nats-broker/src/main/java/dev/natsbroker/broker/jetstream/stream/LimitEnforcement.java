@@ -4,8 +4,8 @@ import dev.natsbroker.broker.jetstream.model.DiscardPolicy;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.jetstream.store.WritableStore;
 import dev.natsbroker.broker.jetstream.stream.core.IncrementalTasks;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamListeners;
@@ -29,12 +29,14 @@ final class LimitEnforcement {
     private static final int COST = 4;
 
     private final StreamContext context;
+    private final WritableStore store;
     private final StreamListeners listeners;
     private final UsageReport usage;
     private CompletableFuture<Void> enforced = CompletableFuture.completedFuture(null);
 
     LimitEnforcement(StreamContext context, StreamListeners listeners, UsageReport usage) {
         this.context = context;
+        this.store = context.store();
         this.listeners = listeners;
         this.usage = usage;
     }
@@ -63,7 +65,6 @@ final class LimitEnforcement {
 
     /** Returns what is left of {@code work}, 0 if there is more to do. */
     private int enforceSubject(long max, byte[] subject, int offset, int length, int work) {
-        StreamStore store = context.store();
         int left = work;
         for (long excess = store.countOf(subject, offset, length) - max; excess > 0; excess--) {
             if (left <= 0) {
@@ -80,7 +81,6 @@ final class LimitEnforcement {
     /** The same for the whole stream. With discard new the totals are left as they are. */
     private int enforceTotals(int work) {
         StreamConfig config = context.config();
-        StreamStore store = context.store();
         int left = work;
         while (config.discard() == DiscardPolicy.OLD && isBeyond(config, store)) {
             if (left <= 0) {
@@ -94,7 +94,7 @@ final class LimitEnforcement {
         return Math.max(1, left);
     }
 
-    private static boolean isBeyond(StreamConfig config, StreamStore store) {
+    private static boolean isBeyond(StreamConfig config, WritableStore store) {
         return store.messages() > 0
                 && (config.maxMsgs() > 0 && store.messages() > config.maxMsgs()
                         || config.maxBytes() > 0 && store.bytes() > config.maxBytes());
@@ -154,13 +154,12 @@ final class LimitEnforcement {
         private int look(int work) {
             int looks = Math.min(work, IncrementalTasks.TURN);
             long max = context.config().maxMsgsPerSubject();
-            next = context.store()
-                    .subjects(SubjectFilter.ALL, next, looks, (subject, offset, length, count, first, last) -> {
-                        if (count > max) {
-                            beyond.add(Arrays.copyOfRange(subject, offset, offset + length));
-                        }
-                        return true;
-                    });
+            next = store.subjects(SubjectFilter.ALL, next, looks, (subject, offset, length, count, first, last) -> {
+                if (count > max) {
+                    beyond.add(Arrays.copyOfRange(subject, offset, offset + length));
+                }
+                return true;
+            });
             isAtEnd = next == 0;
             return looks;
         }
@@ -180,7 +179,7 @@ final class LimitEnforcement {
         public int step(int work) {
             int left = work;
             try {
-                if (!context.isClosed() && !context.store().hasFailed()) {
+                if (!context.isClosed() && !store.hasFailed()) {
                     left = enforceTotals(work);
                     left = left > 0 && withSubjects ? subjects.step(left) : left;
                     usage.flush();

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.stream;
 
 import dev.natsbroker.broker.jetstream.store.NewMessage;
+import dev.natsbroker.broker.jetstream.store.WritableStore;
 import dev.natsbroker.broker.jetstream.stream.batch.StreamBatches;
 import dev.natsbroker.broker.jetstream.stream.check.PublishChecks;
 import dev.natsbroker.broker.jetstream.stream.check.TraceErrors;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Receives what clients publish to the subjects of a stream, and passes it to a batch or to {@link Ingest}. Owned by the lane. */
 final class PublishReceiver implements LaneReceiver {
     private final StreamContext context;
+    private final WritableStore store;
     private final Ingest ingest;
     private final StreamBatches batches;
     private final PublishChecks checks;
@@ -35,6 +37,7 @@ final class PublishReceiver implements LaneReceiver {
             MessageIds ids,
             StreamCommit commit) {
         this.context = context;
+        this.store = context.store();
         this.ingest = ingest;
         this.batches = batches;
         this.checks = checks;
@@ -63,7 +66,7 @@ final class PublishReceiver implements LaneReceiver {
                 ingest.publish(incoming);
             }
         } catch (RuntimeException e) {
-            if (!context.store().hasFailed()) {
+            if (!store.hasFailed()) {
                 throw e;
             }
             logFailure(e);
@@ -94,8 +97,7 @@ final class PublishReceiver implements LaneReceiver {
         ingest.transform(incoming);
         PublishChecks.Verdict verdict = checks.check(incoming);
         String error = switch (verdict) {
-            case REFUSE ->
-                TraceErrors.textOf(checks, incoming, ids, context.store().lastSequence());
+            case REFUSE -> TraceErrors.textOf(checks, incoming, ids, store.lastSequence());
             case DUPLICATE -> "msgid is duplicate";
             case STORE, SKIP -> null;
         };

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream;
 
-import dev.natsbroker.broker.jetstream.store.StreamStore;
+import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.core.IncrementalTasks;
 import java.util.Arrays;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReadyFilter {
     private final ReadyFilters filters;
-    private final StreamStore store;
+    private final ReadableStore store;
     private final List<String> names;
     private final SubjectFilter filter;
     private final int covered;
@@ -24,7 +24,7 @@ public final class ReadyFilter {
     /** @param covered see {@link dev.natsbroker.broker.jetstream.rules.ConsumerConfigRules#coveredFilter} */
     ReadyFilter(
             ReadyFilters filters,
-            StreamStore store,
+            ReadableStore store,
             List<String> names,
             SubjectFilter filter,
             int covered,

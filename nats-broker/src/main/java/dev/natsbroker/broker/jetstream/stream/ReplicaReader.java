@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.stream;
 
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.CommitState;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
@@ -15,7 +16,7 @@ import java.util.function.Consumer;
 /** Answers direct gets from the store of a follower, which holds only what is committed. Owned by the lane. */
 public final class ReplicaReader implements CommitState {
     private final StreamHost host;
-    private final StreamStore store;
+    private final ReadableStore store;
     private final DirectSubscriptions direct;
     private final BooleanSupplier isStoreOpen;
 

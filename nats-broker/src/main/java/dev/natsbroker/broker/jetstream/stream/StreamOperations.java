@@ -7,9 +7,9 @@ import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.RangeVisitor;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.store.SubjectTotals;
+import dev.natsbroker.broker.jetstream.store.WritableStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamPurges;
@@ -36,6 +36,7 @@ public final class StreamOperations {
     private static final byte[] EVERYTHING = {'>'};
 
     private final StreamContext context;
+    private final WritableStore store;
     private final StreamCommit commit;
     private final UsageReport usage;
     private final StreamPurges purges;
@@ -55,6 +56,7 @@ public final class StreamOperations {
             ReadyFilters filters,
             Consumer<StreamConfig> onUpdate) {
         this.context = context;
+        this.store = context.store();
         this.commit = commit;
         this.usage = usage;
         this.purges = purges;
@@ -76,7 +78,6 @@ public final class StreamOperations {
      * @param subjectsFilter which subjects are listed; null or empty for none
      */
     public StreamSummary state(boolean deletedDetails, @Nullable String subjectsFilter) {
-        StreamStore store = context.store();
         return new StreamSummary(
                 store.messages(),
                 store.bytes(),
@@ -93,7 +94,7 @@ public final class StreamOperations {
 
     private Map<String, Long> subjects(String filter) {
         Map<String, Long> totals = new TreeMap<>();
-        context.store().subjects(SubjectFilter.of(filter), (subject, offset, length, count, first, last) -> {
+        store.subjects(SubjectFilter.of(filter), (subject, offset, length, count, first, last) -> {
             totals.put(new String(subject, offset, length, StandardCharsets.UTF_8), count);
             return true;
         });
@@ -109,12 +110,12 @@ public final class StreamOperations {
         SubjectFilter wanted = SubjectFilter.of(filter);
         int[] next = {0};
         context.services().work().begin(work -> {
-            next[0] = context.store().subjects(wanted, next[0], work, totals);
+            next[0] = store.subjects(wanted, next[0], work, totals);
             if (next[0] > 0) {
                 return 0;
             }
             shown.complete(null);
-            return (int) Math.max(1, work - context.store().subjectCount());
+            return (int) Math.max(1, work - store.subjectCount());
         });
         return shown;
     }
@@ -125,7 +126,7 @@ public final class StreamOperations {
         long[] next = {0};
         context.services().work().begin(work -> {
             int[] ranges = {0};
-            next[0] = context.store().deleted(next[0], work, (from, to) -> {
+            next[0] = store.deleted(next[0], work, (from, to) -> {
                 ranges[0]++;
                 visitor.range(from, to);
             });
@@ -147,7 +148,6 @@ public final class StreamOperations {
      */
     public CompletableFuture<ReadyFilter> prepare(ConsumerConfig config, SubjectFilter filter, int covered) {
         CompletableFuture<ReadyFilter> ready = new CompletableFuture<>();
-        StreamStore store = context.store();
         boolean isLastPerSubject = config.deliverPolicy() == DeliverPolicy.LAST_PER_SUBJECT;
         LastOfSubjects lasts = isLastPerSubject ? new LastOfSubjects(store, filter, store.lastSequence()) : null;
         context.services().work().begin(work -> {
@@ -164,7 +164,7 @@ public final class StreamOperations {
 
     private List<Long> deleted() {
         List<Long> sequences = new ArrayList<>();
-        context.store().deleted((from, to) -> {
+        store.deleted((from, to) -> {
             for (long sequence = from; sequence <= to; sequence++) {
                 sequences.add(sequence);
             }
@@ -195,7 +195,6 @@ public final class StreamOperations {
         if (sequence == 1 || !Subjects.isValid(subjects, 0, subjects.length)) {
             return whenDurable(0L);
         }
-        StreamStore store = context.store();
         boolean everything = Arrays.equals(subjects, EVERYTHING);
         long end = store.lastSequence() + 1;
         long below = sequence == 0 ? end : everything ? sequence : Math.min(sequence, end);
@@ -221,7 +220,6 @@ public final class StreamOperations {
         if (config.denyDelete()) {
             throw JetStreamError.STREAM_MSG_DELETE_FAILED.toException("message delete not permitted");
         }
-        StreamStore store = context.store();
         if (!store.remove(sequence, erase)) {
             throw missing(sequence, config, store);
         }
@@ -229,7 +227,7 @@ public final class StreamOperations {
         usage.flush();
     }
 
-    private static RuntimeException missing(long sequence, StreamConfig config, StreamStore store) {
+    private static RuntimeException missing(long sequence, StreamConfig config, WritableStore store) {
         if (config.storage() == StorageType.FILE) {
             if (sequence > store.lastSequence()) {
                 return JetStreamError.STREAM_MSG_DELETE_FAILED.toException("stream store EOF");
@@ -246,7 +244,7 @@ public final class StreamOperations {
         if (request.isBadForMessageGet()) {
             throw JetStreamError.BAD_REQUEST.toException();
         }
-        if (!DirectGet.read(context.store(), request, message)) {
+        if (!DirectGet.read(store, request, message)) {
             throw JetStreamError.NO_MESSAGE_FOUND.toException();
         }
         byte[] bytes = message.buffer();

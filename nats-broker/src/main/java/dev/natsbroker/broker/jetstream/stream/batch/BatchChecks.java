@@ -6,7 +6,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
+import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.stream.check.CounterTotals;
 import dev.natsbroker.broker.jetstream.stream.check.PublishChecks;
 import dev.natsbroker.broker.jetstream.stream.core.MessageIds;
@@ -37,6 +37,7 @@ final class BatchChecks {
     }
 
     private final StreamContext context;
+    private final ReadableStore store;
     private final PublishChecks checks;
     private final MessageIds ids;
     private final boolean single;
@@ -52,6 +53,7 @@ final class BatchChecks {
     /** @param single whether each message is a batch of its own */
     BatchChecks(StreamContext context, PublishChecks checks, MessageIds ids, boolean single) {
         this.context = context;
+        this.store = context.store();
         this.checks = checks;
         this.ids = ids;
         this.single = single;
@@ -82,7 +84,7 @@ final class BatchChecks {
         StreamConfig config = context.config();
         NewMessage message = incoming.message();
         duplicateOf = 0;
-        long size = context.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
+        long size = store.sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
         if (config.storage() == StorageType.FILE && size > PublishChecks.RECORD_MAX) {
             return JetStreamError.STREAM_STORE_FAILED.with("message too large");
         }
@@ -152,7 +154,7 @@ final class BatchChecks {
         if (!headers.hasValue(PublishHeader.EXPECTED_LAST_SEQUENCE)) {
             return null;
         }
-        long last = context.store().lastSequence() + count;
+        long last = store.lastSequence() + count;
         if (headers.number(PublishHeader.EXPECTED_LAST_SEQUENCE) != last) {
             return JetStreamError.STREAM_WRONG_LAST_SEQUENCE.with(last);
         }
@@ -223,7 +225,6 @@ final class BatchChecks {
     }
 
     private @Nullable String full(IncomingMessage incoming, StreamConfig config, Written own) {
-        StreamStore store = context.store();
         long messages = store.messages();
         long bytes = store.bytes();
         for (Written each : written.values()) {

@@ -4,7 +4,7 @@ import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
+import dev.natsbroker.broker.jetstream.store.WritableStore;
 import dev.natsbroker.broker.jetstream.stream.check.CounterTotals;
 import dev.natsbroker.broker.jetstream.stream.check.PublishChecks;
 import dev.natsbroker.broker.jetstream.stream.core.Intake;
@@ -27,6 +27,7 @@ final class BatchCommit {
     private static final int API_LEVEL = 5;
 
     private final StreamContext context;
+    private final WritableStore store;
     private final BatchChecks checks;
     private final Intake ingest;
     private final StreamCommit commit;
@@ -36,6 +37,7 @@ final class BatchCommit {
 
     BatchCommit(StreamContext context, BatchChecks checks, Intake ingest, StreamCommit commit, UsageReport usage) {
         this.context = context;
+        this.store = context.store();
         this.checks = checks;
         this.ingest = ingest;
         this.commit = commit;
@@ -51,7 +53,7 @@ final class BatchCommit {
         if (config.sealed()) {
             return JetStreamError.STREAM_SEALED.toError();
         }
-        long size = context.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
+        long size = store.sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
         StreamHost.Refusal noSpace = usage.spaceFor(size);
         if (noSpace != null) {
             return noSpace.error().toError();
@@ -75,7 +77,7 @@ final class BatchCommit {
     /** Commits {@code batch}; the answer goes to the publisher of {@code last}. */
     void commit(AtomicBatch batch, IncomingMessage last) {
         ApiError refusal = check(batch);
-        if (refusal == null && context.store().isFull()) {
+        if (refusal == null && store.isFull()) {
             refusal = JetStreamError.INSUFFICIENT_RESOURCES.toError();
         }
         if (refusal != null) {
@@ -105,7 +107,7 @@ final class BatchCommit {
             }
             staged.keepHeaders(current);
             NewMessage message = current.message();
-            bytes += context.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
+            bytes += store.sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
         }
         return spaceForAll(bytes);
     }
@@ -113,14 +115,12 @@ final class BatchCommit {
     /** Each message fitted by itself when it arrived. Together they let the stream grow up to its {@code max_bytes} at most. */
     private @Nullable ApiError spaceForAll(long bytes) {
         long max = context.config().maxBytes();
-        StreamHost.Refusal noSpace =
-                usage.spaceFor(max > 0 ? Math.min(bytes, max - context.store().bytes()) : bytes);
+        StreamHost.Refusal noSpace = usage.spaceFor(max > 0 ? Math.min(bytes, max - store.bytes()) : bytes);
         return noSpace == null ? null : noSpace.error().toError();
     }
 
     /** Returns the last sequence, 0 if the device got full: then nothing of the batch stays, and nothing else has changed. */
     private long store(AtomicBatch batch) {
-        StreamStore store = context.store();
         long before = store.lastSequence();
         store.beginGroup();
         try {

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream.batch;
 
+import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamNote;
 import java.util.Collection;
@@ -15,6 +16,7 @@ final class FastBatchNote {
     private static final int ALWAYS_NOTED_MAX = 32;
 
     private final StreamContext context;
+    private final StreamStore store;
     private final Collection<FastBatch> open;
     private final Runnable saving = this::saveIfRunning;
     private String saved = "";
@@ -23,12 +25,13 @@ final class FastBatchNote {
     /** @param open a view of the open batches */
     FastBatchNote(StreamContext context, Collection<FastBatch> open) {
         this.context = context;
+        this.store = context.store();
         this.open = open;
     }
 
     /** The batches that the last leader has left. */
     List<FastBatch> recover() {
-        saved = StreamNote.of(context.store()).batches();
+        saved = StreamNote.of(store).batches();
         List<String> lines = saved.lines().toList();
         changed();
         return lines.stream()
@@ -62,8 +65,8 @@ final class FastBatchNote {
 
     private void save(int batchesMax) {
         String text = isKept(batchesMax) ? open.stream().map(FastBatch::toText).collect(Collectors.joining("\n")) : "";
-        if (!text.equals(saved) && !context.store().hasFailed()) {
-            StreamNote.of(context.store()).withBatches(text).saveIn(context.store());
+        if (!text.equals(saved) && !store.hasFailed()) {
+            StreamNote.of(store).withBatches(text).saveIn(store);
             saved = text;
         }
     }

@@ -4,8 +4,8 @@ import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
+import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
@@ -85,7 +85,7 @@ final class CounterRule {
         BigInteger total = BigInteger.ZERO;
         String sources = "";
         NewMessage message = incoming.message();
-        StreamStore store = context.store();
+        ReadableStore store = context.store();
         if (store.read(store.lastOf(message.subject, message.subjectOffset, message.subjectLength), last)) {
             BigInteger stored = total(last.buffer(), last.payloadOffset(), last.payloadLength());
             if (stored == null) {

@@ -4,8 +4,8 @@ import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
+import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
@@ -74,7 +74,7 @@ public final class CounterTotals {
     }
 
     private @Nullable BigInteger stored(NewMessage message) {
-        StreamStore store = context.store();
+        ReadableStore store = context.store();
         long sequence = store.lastOf(message.subject, message.subjectOffset, message.subjectLength);
         return store.read(sequence, last)
                 ? CounterRule.total(last.buffer(), last.payloadOffset(), last.payloadLength())

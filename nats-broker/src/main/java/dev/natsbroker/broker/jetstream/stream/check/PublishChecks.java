@@ -7,8 +7,8 @@ import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
+import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.core.MessageIds;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
@@ -48,6 +48,7 @@ public final class PublishChecks {
     private static final ApiError NONE = new ApiError(0, 0, "");
 
     private final StreamContext context;
+    private final ReadableStore store;
     private final MessageIds ids;
     private final UsageReport usage;
     private final StreamListeners listeners;
@@ -59,6 +60,7 @@ public final class PublishChecks {
 
     public PublishChecks(StreamContext context, MessageIds ids, UsageReport usage, StreamListeners listeners) {
         this.context = context;
+        this.store = context.store();
         this.ids = ids;
         this.usage = usage;
         this.listeners = listeners;
@@ -129,7 +131,7 @@ public final class PublishChecks {
     }
 
     private long size(NewMessage message) {
-        return context.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
+        return store.sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
     }
 
     private @Nullable ApiError expectations(IncomingMessage incoming, StreamConfig config) {
@@ -167,7 +169,7 @@ public final class PublishChecks {
         } else if (headers.hasValue(PublishHeader.EXPECTED_LAST_SUBJECT_SEQUENCE_SUBJECT)) {
             return JetStreamError.STREAM_EXPECTED_LAST_SEQ_PER_SUBJECT_INVALID.toError();
         }
-        long last = context.store().lastSequence();
+        long last = store.lastSequence();
         if (headers.hasValue(PublishHeader.EXPECTED_LAST_SEQUENCE)
                 && headers.number(PublishHeader.EXPECTED_LAST_SEQUENCE) != last) {
             return JetStreamError.STREAM_WRONG_LAST_SEQUENCE.with(last);
@@ -176,7 +178,6 @@ public final class PublishChecks {
     }
 
     public long lastOfExpectedSubject(IncomingMessage incoming) {
-        StreamStore store = context.store();
         PublishHeaders headers = incoming.headers();
         NewMessage message = incoming.message();
         if (!headers.hasValue(PublishHeader.EXPECTED_LAST_SUBJECT_SEQUENCE_SUBJECT)) {
@@ -270,7 +271,6 @@ public final class PublishChecks {
 
     /** Why a stream that discards new messages has no place for this one, or null if it has. */
     private @Nullable String full(IncomingMessage incoming, StreamConfig config, long size) {
-        StreamStore store = context.store();
         NewMessage message = incoming.message();
         boolean tooMany = config.maxMsgs() > 0 && store.messages() >= config.maxMsgs();
         boolean tooLarge = config.maxBytes() > 0 && store.bytes() + size > config.maxBytes();
@@ -290,7 +290,6 @@ public final class PublishChecks {
     }
 
     private long sizeOfFirst(NewMessage message) {
-        StreamStore store = context.store();
         long sequence = store.firstOf(message.subject, message.subjectOffset, message.subjectLength);
         return store.read(sequence, first)
                 ? store.sizeOf(first.subjectLength(), first.headersLength(), first.payloadLength())

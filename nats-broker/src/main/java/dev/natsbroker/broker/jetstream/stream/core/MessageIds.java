@@ -20,6 +20,7 @@ public final class MessageIds {
     private static final long LEAST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final StreamContext context;
+    private final StreamStore store;
     private final MessageTimes times;
     private final DedupeTable table;
     private long windowNanos;
@@ -29,8 +30,9 @@ public final class MessageIds {
 
     public MessageIds(StreamContext context, MessageTimes times) {
         this.context = context;
+        this.store = context.store();
         this.times = times;
-        this.table = context.store().ids();
+        this.table = store.ids();
         this.windowNanos = context.config().duplicateWindowNanos();
     }
 
@@ -88,7 +90,7 @@ public final class MessageIds {
         int length = headers.length(PublishHeader.MSG_ID);
         if (length > 0 && isOn()) {
             int start = headers.start(PublishHeader.MSG_ID);
-            context.store().logId(headers.bytes(), start, length, sequence, dateNanos);
+            store.logId(headers.bytes(), start, length, sequence, dateNanos);
         }
         stored(headers, sequence, dateNanos);
     }
@@ -125,7 +127,6 @@ public final class MessageIds {
 
     /** Goes on with the ids that the store has kept. */
     public void recover() {
-        StreamStore store = context.store();
         if (isOn() && !store.hasAllIds()) {
             readMessages();
         }
@@ -149,7 +150,6 @@ public final class MessageIds {
 
     /** Adds the ids of stored messages to those that the store has kept: it was written before ids were kept, or restored. */
     private void readMessages() {
-        StreamStore store = context.store();
         // Collected apart: a read may fail, and must not cost the ids that are kept.
         DedupeTable all = new DedupeTable(ThreadLocalRandom.current().nextLong());
         long from = store.firstAtOrAfter(times.date(times.now() - windowNanos));
@@ -166,7 +166,6 @@ public final class MessageIds {
     }
 
     private void readMessages(long from, long to, DedupeTable into) {
-        StreamStore store = context.store();
         StoredMessage message = new StoredMessage();
         long end = to + 1;
         for (long sequence = store.nextMatching(SubjectFilter.ALL, from);

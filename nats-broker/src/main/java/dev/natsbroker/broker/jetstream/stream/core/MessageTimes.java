@@ -26,6 +26,7 @@ public final class MessageTimes {
     private static final long GROUP_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private final StreamContext context;
+    private final StreamStore store;
     private final BrokerClock clock;
     private final ClockWatch watch;
     private ClockSteps steps = new ClockSteps();
@@ -41,6 +42,7 @@ public final class MessageTimes {
 
     public MessageTimes(StreamContext context) {
         this.context = context;
+        this.store = context.store();
         this.clock = context.services().clock();
         this.watch = new ClockWatch(clock);
         this.base = clock.epochNanos() - clock.nanoTime();
@@ -48,7 +50,6 @@ public final class MessageTimes {
 
     /** Goes on with the messages that are there, from an earlier life of the server. */
     public void recover() {
-        StreamStore store = context.store();
         byte[] note = StreamNote.of(store).clock();
         recoveredLast = store.lastSequence();
         steps = ClockSteps.decode(note, recoveredLast + 1);
@@ -91,7 +92,7 @@ public final class MessageTimes {
     /** The wall clock was set: this is noted now, because a crash may come before the next message. */
     public void clockSet() {
         lookedAt = Long.MAX_VALUE;
-        stamp(context.store().lastSequence() + 1);
+        stamp(store.lastSequence() + 1);
     }
 
     /** The message with {@code sequence}, the next one, comes with the date that another server gave it. */
@@ -112,11 +113,11 @@ public final class MessageTimes {
     }
 
     private void step(long sequence, long latest) {
-        DedupeTable ids = context.store().ids(); // an id may outlive its message, and expires by the same clock
+        DedupeTable ids = store.ids(); // an id may outlive its message, and expires by the same clock
         long firstId = ids.size() == 0 ? Long.MAX_VALUE : ids.firstSequence();
-        steps.forgetBelow(Math.min(context.store().firstSequence(), firstId));
+        steps.forgetBelow(Math.min(store.firstSequence(), firstId));
         steps.add(sequence, difference, latest);
-        StreamNote.of(context.store()).withClock(steps.encode()).saveIn(context.store());
+        StreamNote.of(store).withClock(steps.encode()).saveIn(store);
     }
 
     /** The steady time at which a message was stored that carries {@code dateNanos}. */

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.PersistMode;
 import dev.natsbroker.broker.jetstream.model.StorageType;
+import dev.natsbroker.broker.jetstream.store.WritableStore;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
             "the store has failed and rejects every change until the server is restarted: see its log");
 
     private final StreamContext context;
+    private final WritableStore store;
     private final UsageReport usage;
     private final StreamListeners listeners;
     private final CommitQueue queue;
@@ -35,6 +37,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
 
     public StreamCommit(StreamContext context, UsageReport usage, StreamListeners listeners) {
         this.context = context;
+        this.store = context.store();
         this.usage = usage;
         this.listeners = listeners;
         this.queue = context.services().commits();
@@ -42,7 +45,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
         this.memory = context.config().storage() == StorageType.MEMORY
                 && !context.host().isReplicated();
         this.async = context.config().persistMode() == PersistMode.ASYNC;
-        this.committed = context.store().lastSequence();
+        this.committed = store.lastSequence();
     }
 
     @Override
@@ -66,7 +69,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
             acks.stored(sequence, reply, offset, waiting);
             waiting = 0;
         }
-        queue.await(context.store().position(), this, sequence, reply, offset, waiting);
+        queue.await(store.position(), this, sequence, reply, offset, waiting);
     }
 
     /** The same with further fields in the acknowledgement, e.g. {@code ,"val":"3"}. */
@@ -85,7 +88,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
      * no such care: the message that pushed others out is newer than they are, and is not shown either.
      */
     public void removed() {
-        removed = context.store().position();
+        removed = store.position();
     }
 
     @Override
@@ -95,7 +98,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
 
     @Override
     public boolean isCommitted() {
-        return memory || queue.hasReached(context.store().position());
+        return memory || queue.hasReached(store.position());
     }
 
     /** The message was stored before, as {@code original}. */
@@ -103,7 +106,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
         if (length == 0 || context.config().noAck()) {
             return;
         }
-        long position = context.store().position();
+        long position = store.position();
         // A batch that did not fit leaves sequences after the last message: nothing may come that makes them durable.
         if (isSettled() || queue.isDurable(position)) {
             acks.duplicate(original, reply, offset, length);
@@ -193,7 +196,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
         if (memory) {
             answer.run();
         } else {
-            queue.await(context.store().position(), answer, onFailure);
+            queue.await(store.position(), answer, onFailure);
         }
     }
 
@@ -203,9 +206,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
 
     /** A future that is completed with {@code value} once everything that was done so far is durable; it fails with the store. */
     public <T> CompletableFuture<T> whenDurable(T value) {
-        return memory
-                ? CompletableFuture.completedFuture(value)
-                : queue.future(context.store().position(), value);
+        return memory ? CompletableFuture.completedFuture(value) : queue.future(store.position(), value);
     }
 
     /** What is answered when the store has failed. */
@@ -215,7 +216,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
     }
 
     private boolean isSettled() {
-        return memory || async || committed >= context.store().lastSequence();
+        return memory || async || committed >= store.lastSequence();
     }
 
     @Override

@@ -1,12 +1,12 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
-import dev.natsbroker.broker.jetstream.store.StreamStore;
+import dev.natsbroker.broker.jetstream.store.MetadataStore;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The things that share the {@linkplain StreamStore#note note} of a store. Used on the lane.
+ * The things that share the {@linkplain MetadataStore#note note} of a store. Used on the lane.
  *
  * <pre>
  *   note    | {@linkplain ClockSteps step} ... | piece ... |
@@ -26,7 +26,7 @@ public record StreamNote(byte[] clock, String sources, String batches) {
     private static final int TEXT_BYTES = ClockSteps.STEP - Long.BYTES;
 
     /** What a store has kept. */
-    public static StreamNote of(StreamStore store) {
+    public static StreamNote of(MetadataStore store) {
         ByteBuffer note = ByteBuffer.wrap(store.note());
         ByteArrayOutputStream clock = new ByteArrayOutputStream();
         for (int at = 0; at + ClockSteps.STEP <= note.limit(); at += ClockSteps.STEP) {
@@ -62,7 +62,7 @@ public record StreamNote(byte[] clock, String sources, String batches) {
     }
 
     /** Puts this in the place of what the store has kept. */
-    public void saveIn(StreamStore store) {
+    public void saveIn(MetadataStore store) {
         ByteArrayOutputStream note = new ByteArrayOutputStream();
         note.writeBytes(clock);
         addPieces(note, SOURCES, sources);

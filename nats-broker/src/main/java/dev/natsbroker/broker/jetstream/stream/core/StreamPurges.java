@@ -4,7 +4,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.Purge;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
+import dev.natsbroker.broker.jetstream.store.WritableStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,9 +26,9 @@ public final class StreamPurges {
         private final long emptyBelow;
 
         Running(byte[] filter, long below, long keep) {
-            this.purge = context.store().beginPurge(filter, below, keep);
+            this.purge = store.beginPurge(filter, below, keep);
             boolean isAll = filter.length == 1 && filter[0] == '>' && keep == 0;
-            this.emptyBelow = isAll ? Math.min(below, context.store().lastSequence() + 1) : 0;
+            this.emptyBelow = isAll ? Math.min(below, store.lastSequence() + 1) : 0;
         }
 
         @Override
@@ -47,7 +47,7 @@ public final class StreamPurges {
                 return left;
             } catch (RuntimeException | Error e) {
                 running.remove(this);
-                completeExceptionally(context.store().hasFailed() ? new JetStreamException(commit.failure()) : e);
+                completeExceptionally(store.hasFailed() ? new JetStreamException(commit.failure()) : e);
                 return work;
             }
         }
@@ -57,6 +57,7 @@ public final class StreamPurges {
     private static final int SUBJECTS_OF_A_UNIT = 64;
 
     private final StreamContext context;
+    private final WritableStore store;
     private final StreamCommit commit;
     private final UsageReport usage;
     private final StreamListeners listeners;
@@ -66,6 +67,7 @@ public final class StreamPurges {
 
     public StreamPurges(StreamContext context, StreamCommit commit, UsageReport usage, StreamListeners listeners) {
         this.context = context;
+        this.store = context.store();
         this.commit = commit;
         this.usage = usage;
         this.listeners = listeners;
@@ -84,12 +86,11 @@ public final class StreamPurges {
 
     /** The same for all messages that there are. */
     public void beginAll() {
-        begin(EVERYTHING, context.store().lastSequence() + 1, 0);
+        begin(EVERYTHING, store.lastSequence() + 1, 0);
     }
 
     /** Notifies the consumers of a completed purge, in steps: each recounts its pending messages. */
     public void notifyConsumers(byte[] filter, long from, long to) {
-        StreamStore store = context.store();
         List<StreamListener> consumers = listeners.snapshot();
         int cost = 1 + (int) Math.min(IncrementalTasks.TURN, store.subjectCount() / SUBJECTS_OF_A_UNIT);
         CompletableFuture<Void> done = new CompletableFuture<>();
@@ -114,8 +115,7 @@ public final class StreamPurges {
 
     /** Moves consumers to the stream's first sequence after a purge that removed nothing. */
     public void purgedNothing() {
-        listeners.purged(
-                EVERYTHING, 0, context.store().lastSequence(), context.store().firstSequence());
+        listeners.purged(EVERYTHING, 0, store.lastSequence(), store.firstSequence());
     }
 
     /** Whether a purge is in progress. */

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
 import dev.natsbroker.broker.jetstream.model.StorageType;
+import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,37 +12,39 @@ public final class UsageReport {
     private static final long STEP_BYTES = 64 << 10;
 
     private final StreamContext context;
+    private final ReadableStore store;
     private final boolean memory;
     private long reported;
     private boolean isReleased;
 
     public UsageReport(StreamContext context) {
         this.context = context;
+        this.store = context.store();
         this.memory = context.config().storage() == StorageType.MEMORY;
     }
 
     /** Why there is no space for {@code bytes} more, or null if there is. */
     public StreamHost.@Nullable Refusal spaceFor(long bytes) {
-        return context.host().spaceFor(memory, context.store().bytes() - reported + bytes);
+        return context.host().spaceFor(memory, store.bytes() - reported + bytes);
     }
 
     /** Something was stored. */
     public void grown() {
-        if (context.store().bytes() - reported >= STEP_BYTES) {
+        if (store.bytes() - reported >= STEP_BYTES) {
             flush();
         }
     }
 
     /** Something was removed. */
     public void shrunk() {
-        if (reported - context.store().bytes() >= STEP_BYTES) {
+        if (reported - store.bytes() >= STEP_BYTES) {
             flush();
         }
     }
 
     /** Reports what has changed. */
     public void flush() {
-        long change = context.store().bytes() - reported;
+        long change = store.bytes() - reported;
         if (change != 0 && !isReleased) {
             reported += change;
             context.host().addUsage(memory, change);

@@ -8,7 +8,7 @@ import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.model.StreamSource;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
+import dev.natsbroker.broker.jetstream.store.WritableStore;
 import dev.natsbroker.broker.jetstream.stream.core.Intake;
 import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
@@ -77,7 +77,7 @@ final class MirrorLink extends OriginLink {
         String deliver = OriginRequest.deliverSubject(source, "M", names);
         ConsumerConfigBuilder config =
                 OriginRequest.consumer(source, consumerName(), deliver, metadata(context, "mirror"));
-        StreamStore store = context.store();
+        WritableStore store = context.store();
         originSequence = store.lastSequence();
         boolean isNew = store.messages() == 0 && store.lastSequence() == 0;
         long start = isNew ? source.optStartSeq() : store.lastSequence() + 1;
@@ -93,7 +93,7 @@ final class MirrorLink extends OriginLink {
 
     @Override
     boolean connected(OriginAnswer answer, String identity) {
-        StreamStore store = context.store();
+        WritableStore store = context.store();
         long delivered = answer.deliveredSequence();
         if (delivered > store.lastSequence()) {
             try {

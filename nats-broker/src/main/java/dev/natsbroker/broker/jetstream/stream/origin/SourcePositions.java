@@ -23,6 +23,7 @@ final class SourcePositions {
     private static final long DELAY_OF_MANY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final StreamContext context;
+    private final StreamStore store;
     private final Collection<SourceLink> links;
     private final Runnable saving = this::saveIfDue;
     private boolean isDue;
@@ -30,6 +31,7 @@ final class SourcePositions {
     /** @param links a view of the stream's sources */
     SourcePositions(StreamContext context, Collection<SourceLink> links) {
         this.context = context;
+        this.store = context.store();
         this.links = links;
     }
 
@@ -43,7 +45,7 @@ final class SourcePositions {
             return;
         }
         Map<String, SourceHeader> kept = new HashMap<>();
-        for (String line : StreamNote.of(context.store()).sources().lines().toList()) {
+        for (String line : StreamNote.of(store).sources().lines().toList()) {
             SourceHeader place = SourceHeader.parse(line);
             if (place != null) {
                 kept.put(place.index(), place);
@@ -74,7 +76,6 @@ final class SourcePositions {
     /** Logs the places, if they have changed. */
     void save() {
         isDue = false;
-        StreamStore store = context.store();
         String places = areKept()
                 ? links.stream()
                         .map(SourceLink::place)

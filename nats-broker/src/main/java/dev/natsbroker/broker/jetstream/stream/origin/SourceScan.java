@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.jetstream.stream.origin;
 
 import dev.natsbroker.broker.jetstream.model.StreamSource;
+import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
@@ -18,6 +18,7 @@ final class SourceScan {
     private static final int TURN = 1_024;
 
     private final StreamContext context;
+    private final ReadableStore store;
     private final List<SourceLink> wanted;
     private final List<SourceLink> all;
     private final Runnable onEnd;
@@ -28,6 +29,7 @@ final class SourceScan {
 
     SourceScan(StreamContext context, List<SourceLink> links, Runnable onEnd) {
         this.context = context;
+        this.store = context.store();
         this.all = List.copyOf(links);
         this.wanted = new ArrayList<>(links);
         this.onEnd = onEnd;
@@ -43,11 +45,10 @@ final class SourceScan {
 
     void start() {
         narrow();
-        turn(context.store().lastSequence());
+        turn(store.lastSequence());
     }
 
     private void turn(long from) {
-        StreamStore store = context.store();
         long sequence = from;
         for (int i = 0; i < TURN && !wanted.isEmpty() && !cancelled; i++) {
             sequence = sequence <= 0 ? 0 : store.lastMatching(filter, sequence);
@@ -66,7 +67,7 @@ final class SourceScan {
         }
     }
 
-    private void look(StreamStore store, long sequence) {
+    private void look(ReadableStore store, long sequence) {
         if (!store.read(sequence, message) || message.headersLength() == 0) {
             return;
         }

@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.jetstream.stream.read;
 
 import dev.natsbroker.broker.jetstream.store.MissingMessageException;
+import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.core.CommitState;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
@@ -42,6 +42,7 @@ public final class DirectGet {
     private static final int PREFIX_TOKENS = 5;
 
     private final StreamContext context;
+    private final ReadableStore store;
     private final CommitState commits;
     private final DirectReply replies;
     private final DirectGetBatch batches;
@@ -50,6 +51,7 @@ public final class DirectGet {
 
     public DirectGet(StreamContext context, CommitState commits) {
         this.context = context;
+        this.store = context.store();
         this.commits = commits;
         this.replies = new DirectReply(context);
         this.batches = new DirectGetBatch(context, commits, replies);
@@ -89,7 +91,7 @@ public final class DirectGet {
 
     private void single(MessageGetRequest request, Message message) {
         try {
-            send(read(context.store(), request, stored), request.isWithoutHeaders(), message);
+            send(read(store, request, stored), request.isWithoutHeaders(), message);
         } catch (MissingMessageException e) {
             status(NO_RESPONDERS, message);
         }
@@ -105,8 +107,8 @@ public final class DirectGet {
 
     private void batch(MessageGetRequest request, Message message) {
         byte[] reply = replyOf(message);
-        long last = context.store().lastSequence();
-        if (commits.isCommitted() || context.store().isFull()) { // then nobody knows when the rest will be durable
+        long last = store.lastSequence();
+        if (commits.isCommitted() || store.isFull()) { // then nobody knows when the rest will be durable
             batches.answer(request, Math.min(last, commits.committed()), reply);
         } else {
             commits.whenDurable(() -> batches.answer(request, last, reply), why -> notDurable(reply));
@@ -144,7 +146,7 @@ public final class DirectGet {
         long tried = 0;
         long sequence = lastOf(subject, offset, length);
         while (sequence != tried) {
-            if (context.store().read(sequence, stored)) {
+            if (store.read(sequence, stored)) {
                 return true;
             }
             tried = sequence;
@@ -165,7 +167,6 @@ public final class DirectGet {
     }
 
     private long lastOf(byte[] subject, int offset, int length) {
-        StreamStore store = context.store();
         if (Subjects.isLiteral(subject, offset, length)) {
             return store.lastOf(subject, offset, length);
         }
@@ -177,7 +178,7 @@ public final class DirectGet {
      * Reads the single message that is asked for; returns whether there is one. If it turns out to be damaged it has left the stream, and
      * another one may be meant.
      */
-    public static boolean read(StreamStore store, MessageGetRequest request, StoredMessage into) {
+    public static boolean read(ReadableStore store, MessageGetRequest request, StoredMessage into) {
         long tried = 0;
         long sequence = find(store, request);
         while (sequence != 0 && sequence != tried) {
@@ -191,7 +192,7 @@ public final class DirectGet {
     }
 
     /** The sequence of the single message that is asked for, or 0. */
-    private static long find(StreamStore store, MessageGetRequest request) {
+    private static long find(ReadableStore store, MessageGetRequest request) {
         long sequence = startOf(store, request);
         if (!request.nextBySubject().isEmpty()) {
             return store.nextMatching(SubjectFilter.of(request.nextBySubject()), Math.max(1, sequence));
@@ -203,7 +204,7 @@ public final class DirectGet {
     }
 
     /** The sequence at which a request starts, 0 if it does not say. */
-    static long startOf(StreamStore store, MessageGetRequest request) {
+    static long startOf(ReadableStore store, MessageGetRequest request) {
         var time = request.startTime();
         return time == null ? request.sequence() : store.firstAtOrAfter(nanos(time));
     }

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.stream.read;
 
+import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.core.IncrementalTasks;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
@@ -18,7 +18,7 @@ final class LastMessagesAnswer implements DirectGetBatch.Answer {
     private static final byte[] TOO_MANY = DirectReply.statusOf("413 Too Many Results");
     private static final int RESULTS_MAX = 1024;
 
-    private final StreamStore store;
+    private final ReadableStore store;
     private final DirectReply replies;
     private final MessageGetRequest request;
     private final byte[] reply;

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.stream.read;
 
+import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 
@@ -9,7 +9,7 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 final class RangeAnswer implements DirectGetBatch.Answer {
     private static final byte[] NOT_FOUND = DirectReply.statusOf("404 Message Not Found");
 
-    private final StreamStore store;
+    private final ReadableStore store;
     private final DirectReply replies;
     private final MessageGetRequest request;
     private final long end;

@@ -4,8 +4,8 @@ import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
+import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.MessageTtl;
@@ -192,7 +192,7 @@ public final class ScheduleChecks {
         if (schedule != null) {
             return !schedule;
         }
-        StreamStore store = context.store();
+        ReadableStore store = context.store();
         if (!store.read(store.lastOf(subject, 0, subject.length), stored)) {
             return false;
         }

@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.jetstream.stream.schedule;
 
 import dev.natsbroker.broker.jetstream.store.NewMessage;
+import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamPurges;
@@ -36,6 +36,7 @@ public final class ScheduledMessages {
     private static final int TURN = 1_024;
 
     private final StreamContext context;
+    private final ReadableStore store;
     private final StreamPurges purges;
     private final ScheduledPublish publish;
     private final ScheduleTable table = new ScheduleTable();
@@ -51,6 +52,7 @@ public final class ScheduledMessages {
     /** The schedules of a stream; {@code publisher} checks and stores the messages that they produce. */
     public ScheduledMessages(StreamContext context, StreamPurges purges, Consumer<IncomingMessage> publisher) {
         this.context = context;
+        this.store = context.store();
         this.purges = purges;
         this.publish = new ScheduledPublish(context, publisher);
         this.watch = new ClockWatch(context.services().clock());
@@ -72,7 +74,6 @@ public final class ScheduledMessages {
             return;
         }
         byte[] scheduler = from.copy(PublishHeader.SCHEDULER);
-        StreamStore store = context.store();
         if (scheduler.length > 0 && store.countOf(scheduler, 0, scheduler.length) > 0) {
             purges.begin(scheduler, sequence + 1, 0);
         }
@@ -145,17 +146,16 @@ public final class ScheduledMessages {
     public void recover() {
         if (context.config().allowMsgSchedules() && !recovered) {
             recovered = true;
-            scan(context.store().firstSequence());
+            scan(store.firstSequence());
         }
     }
 
     /** Reads the stored messages in several turns of the lane; what is stored meanwhile knows better. */
     private void scan(long from) {
-        StreamStore store = context.store();
         long sequence = closed ? 0 : store.nextMatching(SubjectFilter.ALL, from);
         for (int i = 0; sequence > 0 && i < TURN; i++) {
             if (store.read(sequence, message)) {
-                scanMessage(store);
+                scanMessage();
             }
             sequence = store.nextMatching(SubjectFilter.ALL, sequence + 1);
         }
@@ -171,7 +171,7 @@ public final class ScheduledMessages {
         }
     }
 
-    private void scanMessage(StreamStore store) {
+    private void scanMessage() {
         int start = message.subjectOffset();
         int length = message.subjectLength();
         headers.scan(message.buffer(), message.headersOffset(), message.headersLength());
@@ -179,14 +179,14 @@ public final class ScheduledMessages {
             storedPlain(message.sequence(), message.buffer(), start, length);
             return;
         }
-        if (!headers.hasValue(PublishHeader.SCHEDULE) || !isReplaced(store)) {
+        if (!headers.hasValue(PublishHeader.SCHEDULE) || !isReplaced()) {
             take(message.sequence(), message.timeNanos(), ScheduleChecks.key(message.buffer(), start, length), headers);
         }
         end(message.sequence(), headers); // a crash may have come between
     }
 
     /** Whether a client has stored the last message on the subject of the schedule just read, which must not fire before the scan is there. */
-    private boolean isReplaced(StreamStore store) {
+    private boolean isReplaced() {
         long last = store.lastOf(message.buffer(), message.subjectOffset(), message.subjectLength());
         if (last == message.sequence()) {
             return false;
@@ -225,7 +225,7 @@ public final class ScheduledMessages {
         PublishHeaders of = new PublishHeaders();
         long now = context.services().clock().epochNanos();
         for (ScheduleTable.Entry entry : table.all()) {
-            if (context.store().read(entry.sequence(), stored)) {
+            if (store.read(entry.sequence(), stored)) {
                 of.scan(stored.buffer(), stored.headersOffset(), stored.headersLength());
                 MessageSchedule schedule = ScheduleChecks.parse(of);
                 if (schedule != null) {

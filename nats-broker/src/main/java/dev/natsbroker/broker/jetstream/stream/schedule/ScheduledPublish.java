@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.stream.schedule;
 
+import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
-import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.HeaderBlock;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
@@ -39,7 +39,7 @@ final class ScheduledPublish {
 
     /** Publishes; returns false if the message is no schedule any more. The stream's checks may still refuse what is published. */
     boolean publish(ScheduleTable.Entry entry) {
-        StreamStore store = context.store();
+        ReadableStore store = context.store();
         if (!store.read(entry.sequence(), schedule) || schedule.headersLength() == 0) {
             return false;
         }
@@ -64,7 +64,7 @@ final class ScheduledPublish {
     }
 
     /** The last message of the source subject, or the schedule itself. */
-    private StoredMessage content(StreamStore store) {
+    private StoredMessage content(ReadableStore store) {
         byte[] subject = headers.copy(PublishHeader.SCHEDULE_SOURCE);
         return subject.length > 0 && store.read(store.lastOf(subject, 0, subject.length), source) ? source : schedule;
     }

@@ -1,0 +1,123 @@
+package dev.natsbroker.broker.jetstream.store;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The queries of a {@link StreamStore}. Called on the stream's lane.
+ *
+ * <ul>
+ *   <li>Sequences rise by one; {@link #lastSequence} never falls. {@link #firstSequence} is that of the oldest message; in an empty store
+ *       it is one more than the last (0 for both when nothing was ever stored and no first sequence was given).
+ *   <li>{@link #bytes} counts each message as {@link #sizeOf} says (file = subject + payload + 30, and headers + 4 if there are
+ *       any; memory = subject + headers + payload + 16).
+ *   <li>A read of a damaged message reports it (see {@link #damage}) and answers as if it was deleted. A replica throws
+ *       instead, and its stream is stopped: so a stream reads before it changes anything, never in between.
+ * </ul>
+ *
+ * <p>A read by sequence, and the last message or the count of a subject, take constant time. {@link #nextMatching} with a literal
+ * filter must not look at each message in between.
+ */
+public interface ReadableStore {
+    /** The number of messages. */
+    long messages();
+
+    /** The accounted size of all messages. */
+    long bytes();
+
+    /** The oldest message's sequence, or last + 1 if there is none. */
+    long firstSequence();
+
+    /** The highest sequence that was ever given. */
+    long lastSequence();
+
+    /** The time of the oldest message, 0 if there is none. */
+    long firstTimeNanos();
+
+    /** The time of what was stored or skipped last, 0 if nothing ever was; no removal changes it. */
+    long lastTimeNanos();
+
+    /** The number of subjects with at least one message. */
+    long subjectCount();
+
+    /** The accounted size of a message. */
+    long sizeOf(int subjectLength, int headersLength, int payloadLength);
+
+    /** Whether a message is there, as far as is known without reading it. */
+    boolean has(long sequence);
+
+    /** Reads a message; returns whether it is there. */
+    boolean read(long sequence, StoredMessage into);
+
+    /** The same for a caller that needs only its sequence and subject, until the store changes: these are known even if the message is damaged. */
+    default boolean readSubject(long sequence, StoredMessage into) {
+        return read(sequence, into);
+    }
+
+    /** The first sequence at or after {@code fromSequence} whose message matches {@code filter}, or 0 if there is none. */
+    long nextMatching(SubjectFilter filter, long fromSequence);
+
+    /** The last sequence at or before {@code upToSequence} whose message matches, or 0. */
+    long lastMatching(SubjectFilter filter, long upToSequence);
+
+    /** How many messages match at or after {@code fromSequence}. */
+    long countMatching(SubjectFilter filter, long fromSequence);
+
+    /** The sequence of the oldest message of a literal subject, or 0. */
+    long firstOf(byte[] subject, int offset, int length);
+
+    /** The sequence of the last message of a literal subject, or 0. */
+    long lastOf(byte[] subject, int offset, int length);
+
+    /** How many messages a literal subject has. */
+    long countOf(byte[] subject, int offset, int length);
+
+    /** Visits each subject that matches, in no order. */
+    void subjects(SubjectFilter filter, SubjectTotals totals);
+
+    /**
+     * Visits some of the subjects that match, for lists that are made in steps. The store may change in between: what comes or goes meanwhile
+     * is visited or not. The first sequences that are visited may be too low.
+     *
+     * @param from 0 at first, then what the call before has returned
+     * @param work how many subjects are looked at
+     * @return where to continue, 0 at the end
+     */
+    int subjects(SubjectFilter filter, int from, int work, SubjectTotals totals);
+
+    /**
+     * Prepares queries with a filter: scans the subjects, which is slow if there are many.
+     *
+     * @param filter the same object as in the queries
+     * @return what is left of the work, as {@link IncrementalTask#step} says
+     */
+    int prepare(SubjectFilter filter, int work);
+
+    /** The first sequence whose message was stored at or after {@code timeNanos}; last + 1 if there is none. */
+    long firstAtOrAfter(long timeNanos);
+
+    /** Visits the deleted sequences between first and last, in rising order, as ranges (inclusive). */
+    default void deleted(RangeVisitor visitor) {
+        deleted(0, Integer.MAX_VALUE, visitor);
+    }
+
+    /**
+     * The same for lists that are made in steps; the store may change in between.
+     *
+     * @param from 0 at first, then what the call before has returned
+     * @param work about how many ranges are visited, at least 1
+     * @return where to continue, 0 at the end
+     */
+    long deleted(long from, int work, RangeVisitor visitor);
+
+    /** How many sequences between first and last are deleted. */
+    default long deletedCount() {
+        return messages() == 0 ? 0 : lastSequence() - firstSequence() + 1 - messages();
+    }
+
+    /** What was found to be damaged, or null if nothing was. */
+    @Nullable
+    StoreDamage damage();
+
+    /** Whether the store takes no writes at the moment because the device is full. */
+    boolean isFull();
+}

@@ -1,0 +1,65 @@
+package dev.natsbroker.broker.jetstream.store;
+
+/**
+ * Appends and removes the messages of a {@link StreamStore}, each in constant time. The store logs each change in its journal, if it has
+ * one, before it applies it. Called on the stream's lane.
+ */
+public interface WritableStore extends ReadableStore {
+    /**
+     * Appends a message with sequence last + 1.
+     *
+     * @throws StoreFullException if the device is full; nothing has changed then
+     */
+    void append(NewMessage message);
+
+    /**
+     * Begins changes that belong together, up to {@link #endGroup}: after a crash either all of them are there or none. Groups do not
+     * nest, and end within the same task of the lane.
+     */
+    default void beginGroup() {}
+
+    /** Ends the group. What waits for one of its changes waits for the {@link #position} after this call. */
+    default void endGroup() {}
+
+    /**
+     * Advances the last sequence to {@code sequence} without storing: for messages that nobody wants, gaps of a mirror, and a first
+     * sequence that the configuration gives. Nothing happens if the sequence is not after the last.
+     *
+     * @param timeNanos becomes the last time, unless it is 0
+     */
+    void skipTo(long sequence, long timeNanos);
+
+    /**
+     * Removes one message.
+     *
+     * @param erase whether its bytes are overwritten as soon as possible
+     * @return whether it was there
+     */
+    boolean remove(long sequence, boolean erase);
+
+    /**
+     * Removes the messages that match {@code filter} and have a sequence below {@code belowSequence}, all but the last
+     * {@code keep} of them. With filter {@code ">"} and a {@code belowSequence} beyond last + 1, the store goes on at that sequence.
+     *
+     * @return how many were removed
+     */
+    default long purge(byte[] filter, long belowSequence, long keep) {
+        Purge purge = beginPurge(filter, belowSequence, keep);
+        IncrementalTask.finish(purge);
+        return purge.removed();
+    }
+
+    /**
+     * The same in steps, the first of which is still to be done. What is stored from now on stays; a crash leaves the purge done, begun or
+     * not begun. The {@link RemovalListener} is notified at its end.
+     */
+    Purge beginPurge(byte[] filter, long belowSequence, long keep);
+
+    /** The journal position after the last change; 0 without a journal. */
+    long position();
+
+    /** Whether the store takes no writes any more because one has failed. */
+    default boolean hasFailed() {
+        return false;
+    }
+}
