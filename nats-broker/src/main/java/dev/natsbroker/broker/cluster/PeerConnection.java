@@ -1,11 +1,10 @@
 package dev.natsbroker.broker.cluster;
 
 import dev.natsbroker.broker.link.Inbound;
-import dev.natsbroker.broker.link.LinkOwner;
+import dev.natsbroker.broker.link.LinkHandler;
+import dev.natsbroker.broker.link.Liveness;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.OutboundLink;
-import dev.natsbroker.broker.link.RevocationWatcher;
-import dev.natsbroker.broker.link.TlsCandidate;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.TracedConnection;
@@ -21,43 +20,36 @@ import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.transport.TlsDialer;
 import dev.natsbroker.broker.websocket.FramePeer;
 import dev.natsbroker.broker.websocket.WebSocketUpgrade;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another server at its socket: what comes in goes to its {@link PeerSession}, which decides what the bytes mean; what goes out leaves by its
- * {@link OutboundLink}. The same for routes, gateways and leaf nodes.
- *
- * <p>Owned by its event loop.
+ * The connection to another server, be it a route, a gateway or a leaf node: its {@link PeerSession} interprets what is received, and its
+ * {@link OutboundLink} sends. Owned by its event loop.
  */
-public final class PeerConnection extends ChannelInboundHandlerAdapter
-        implements LinkOwner, Inbound.Reader, TlsCandidate, FramePeer {
+public final class PeerConnection extends LinkHandler implements Inbound.Reader, Liveness.Target, FramePeer {
     private static final int NAME_SHOWN_MAX = 128;
+    private static final long FIRST_PING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final long id;
     private final String kind;
     private final PeerHost host;
     private final InterestBudget interestBudget;
     private final PeerLimits limits;
-    private final LoopContext loop;
-    private final OutboundLink link;
     private final Inbound inbound;
     private final PeerDecoder decoder;
     private final DecoderState decoderState = new DecoderState();
-    private final PeerLiveness liveness;
+    private final Liveness liveness;
     private final PeerSession session;
     private final Moment start;
     private final InetSocketAddress address;
     private Timers.@Nullable Timer handshakeTimer;
-    private volatile @Nullable CloseReason closeReason;
     private volatile @Nullable TlsInfo tls;
     private volatile String shownName = "";
     private volatile long lastReadNanos;
@@ -84,26 +76,20 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
             LoopContext loop,
             InetSocketAddress address,
             SessionMaker sessions) {
+        super(loop, limits.link());
         this.id = host.nextId();
         this.kind = kind;
         this.host = host;
         this.interestBudget = new InterestBudget(host.interestMemory()
                 .newShare(error -> loop.run(() -> fail(error, CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED))));
         this.limits = limits;
-        this.loop = loop;
         this.address = address;
-        this.link = new OutboundLink(loop, this, limits.link());
         this.inbound = new Inbound(link, this);
         this.decoder = host.decoderOf(loop);
-        this.liveness = new PeerLiveness(this, limits, host.clock(), loop.timers());
+        this.liveness = new Liveness(this, host.clock(), loop.timers());
         this.start = Moment.now(host.clock());
         this.lastReadNanos = host.clock().nanoTime();
         this.session = sessions.make(this);
-    }
-
-    @Override
-    public void handlerAdded(ChannelHandlerContext added) {
-        link.attach(added);
     }
 
     @Override
@@ -160,28 +146,13 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
-    public RevocationWatcher revocations() {
-        return loop.revocations();
-    }
-
-    @Override
     public void throttled() {
         fail(ProtocolError.CONNECTION_THROTTLED);
     }
 
     @Override
     public void tlsFailed(String problem, boolean probe) {
-        if (!isClosing()) {
-            host.log()
-                    .write(
-                            probe ? ServerLog.Level.DEBUG : ServerLog.Level.ERROR,
-                            label() + "TLS " + kind.toLowerCase(Locale.ROOT) + " handshake error: " + problem);
-        }
-        if (end(CloseReason.TLS_HANDSHAKE_ERROR)) {
-            link.discard();
-            // later, because TLS may be about to send the alert that tells the other server why
-            loop.execute(() -> link.context().close());
-        }
+        abortHandshake("TLS " + kind.toLowerCase(Locale.ROOT) + " handshake error: " + problem, probe);
     }
 
     /**
@@ -193,17 +164,12 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
         dialer.connect(link.context().channel(), name, port, false, this);
     }
 
-    /** Asks the server that this one has connected to for a WebSocket at {@code uri}; what it says then comes as if there were none. */
+    /** Asks the server that this one has connected to for a WebSocket at {@code uri}; the session reads the contents of its frames. */
     public void startWebSocket(URI uri) {
         WebSocketUpgrade.begin(link.context().channel(), PeerSocket.HANDLER, uri, this, why -> {
             host.log().error(label() + why);
             close(CloseReason.WRONG_PORT);
         });
-    }
-
-    @Override
-    public @Nullable CloseReason closeReason() {
-        return closeReason;
     }
 
     @Override
@@ -222,24 +188,23 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    /** The servers know each other now. */
+    /** The handshake is complete. */
     public void established() {
         loop.timers().cancel(handshakeTimer);
-        liveness.start(host.random());
+        liveness.pingSoon(FIRST_PING_NANOS, host.random());
     }
 
-    // ---- bytes in ----
+    // ---- reading ----
+
+    @Override
+    protected Inbound inbound() {
+        return inbound;
+    }
 
     @Override
     public void channelRead(ChannelHandlerContext channel, Object received) {
-        ByteBuf buffer = (ByteBuf) received;
         lastReadNanos = host.clock().nanoTime();
-        try {
-            loop.crossLoop().receive();
-            inbound.read(buffer);
-        } finally {
-            buffer.release();
-        }
+        super.channelRead(channel, received);
     }
 
     @Override
@@ -262,11 +227,6 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
         close(CloseReason.CLIENT_CLOSED);
     }
 
-    /** Goes on decoding after a decision. */
-    public void resumeDecoding() {
-        inbound.resume();
-    }
-
     /** Counts a message from the other server with {@code bytes} of headers and payload. */
     public void countReceived(int bytes) {
         inMessages++;
@@ -274,66 +234,48 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
         loop.counters().received(1, bytes);
     }
 
+    // ---- writing ----
+
+    /** What is sent to the other server. */
+    public OutboundLink link() {
+        return link;
+    }
+
+    // ---- liveness ----
+
+    /** Stages a PING ahead of the timer. The caller flushes. */
+    public void ping() {
+        liveness.countPing();
+        send(ControlLines.PING);
+    }
+
     /** The other server has answered a PING. */
     public void pong() {
         liveness.pong();
     }
 
-    /** Asks the other server for a sign of life now. */
-    public void ping() {
-        liveness.ping();
-    }
-
-    // ---- bytes out ----
-
-    /** The way out. */
-    public OutboundLink link() {
-        return link;
-    }
-
-    /** Adds a control line to what goes to the other server. */
-    public void send(byte[] line) {
-        link.staged().append(line);
-    }
-
-    /** {@inheritDoc} The same goes for what this loop has staged for others. */
     @Override
-    public void flush() {
-        loop.flush();
+    public long pingIntervalNanos() {
+        return limits.pingNanos();
     }
 
     @Override
-    public void channelWritabilityChanged(ChannelHandlerContext channel) {
-        if (channel.channel().isWritable()) {
-            link.flushQueue();
-        }
-        channel.fireChannelWritabilityChanged();
+    public int pingMax() {
+        return limits.pingMax();
     }
 
     @Override
-    public void tooMuchPending(String why) {
-        cutOff(why, CloseReason.SLOW_CONSUMER_PENDING_BYTES);
+    public void sendPing() {
+        send(ControlLines.PING);
+        flush();
     }
 
     @Override
-    public void writeDeadlineExceeded(String why) {
-        cutOff(why, CloseReason.SLOW_CONSUMER_WRITE_DEADLINE);
+    public void closeAsStale() {
+        fail(ProtocolError.STALE_CONNECTION);
     }
 
-    private void cutOff(String why, CloseReason reason) {
-        if (!isClosing()) {
-            host.log().info(label() + "Slow Consumer Detected: " + why);
-            closeAtOnce(reason);
-        }
-    }
-
-    // ---- the end ----
-
-    /** Whether the end was decided; nothing more is decoded or sent. */
-    @Override
-    public boolean isClosing() {
-        return closeReason != null;
-    }
+    // ---- closing ----
 
     /** Sends the error, and ends the connection. */
     public void fail(ProtocolError error) {
@@ -350,36 +292,14 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    /** Ends the connection because the other server says what makes no sense; only the log tells of it. */
+    /** Logs a protocol violation and closes the connection, without sending an error. */
     void endMalformed(String problem) {
         host.log().error(label() + problem);
         close(CloseReason.PROTOCOL_VIOLATION);
     }
 
-    /** Ends the connection after what is staged was sent. */
-    public void close(CloseReason reason) {
-        if (end(reason)) {
-            link.closeAfterLast();
-        }
-    }
-
-    /** Asks for the end from any thread. */
-    public void requestClose(CloseReason reason) {
-        loop.run(() -> close(reason));
-    }
-
-    private void closeAtOnce(CloseReason reason) {
-        if (end(reason)) {
-            link.discard();
-            link.context().close();
-        }
-    }
-
-    private boolean end(CloseReason reason) {
-        if (closeReason != null) {
-            return false;
-        }
-        closeReason = reason;
+    @Override
+    protected void onClose(CloseReason reason) {
         host.log().info(label() + kind + " connection closed: " + reason.text());
         loop.timers().cancel(handshakeTimer);
         liveness.stop();
@@ -388,22 +308,6 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
         interestBudget.close();
         host.statistics().ended(this, reason);
         session.ended(reason);
-        return true;
-    }
-
-    @Override
-    public void channelInactive(ChannelHandlerContext channel) {
-        end(CloseReason.CLIENT_CLOSED);
-        link.discard();
-        channel.fireChannelInactive();
-    }
-
-    @Override
-    public void userEventTriggered(ChannelHandlerContext channel, Object event) {
-        if (event instanceof ChannelInputShutdownEvent) {
-            inbound.end();
-        }
-        channel.fireUserEventTriggered(event);
     }
 
     @Override
@@ -411,19 +315,19 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
         if (!(cause instanceof IOException)) {
             host.log().error(label() + kind + " connection failed: " + cause);
         }
-        closeAtOnce(CloseReason.READ_ERROR);
+        abort(CloseReason.READ_ERROR);
     }
 
-    // ---- who it is ----
+    // ---- identity and statistics ----
+
+    @Override
+    protected ServerLog log() {
+        return host.log();
+    }
 
     /** The memory for the other server's subscriptions. */
     public InterestBudget interestBudget() {
         return interestBudget;
-    }
-
-    /** The loop that owns the connection. */
-    public LoopContext loop() {
-        return loop;
     }
 
     /** The connection's number. */
@@ -436,13 +340,13 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
         return address;
     }
 
-    /** What stands before each log line about this connection. */
+    @Override
     public String label() {
         return address.getHostString() + ":" + address.getPort() + " - "
                 + kind.substring(0, 1).toLowerCase(Locale.ROOT) + "id:" + id + " - " + shownName;
     }
 
-    /** The other server has said its name: the log shows it from now on. */
+    /** Sets the other server's name for log lines. */
     public void named(String name) {
         String shortened = name.substring(0, Math.min(name.length(), NAME_SHOWN_MAX));
         shownName = name.isEmpty() ? "" : Subjects.quote(shortened) + " - ";
@@ -458,7 +362,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
         return liveness.rttNanos();
     }
 
-    /** What came and went so far. Any thread. */
+    /** The messages and bytes received and sent. Any thread. */
     PeerTraffic traffic() {
         return new PeerTraffic(inMessages, inBytes, link.messages(), link.messageBytes());
     }
@@ -466,8 +370,8 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
     /**
      * What monitoring shows. Any thread.
      *
-     * @param peer what the other server has said of itself
-     * @param subscriptionCount how many subscriptions it has told of
+     * @param peer the other server's INFO
+     * @param subscriptionCount how many subscriptions it has announced
      * @param subscriptions these, if they are wanted
      */
     public PeerFigures figures(PeerHandshake peer, int subscriptionCount, List<PeerSubscription> subscriptions) {
@@ -488,7 +392,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter
                 tls);
     }
 
-    /** How traces show the connection; {@code peer} is what the other server has said of itself, if it has. Any thread. */
+    /** How traces show the connection; {@code peer} is the other server's INFO, if it has arrived. Any thread. */
     public TracedConnection traced(ConnectionKind shown, @Nullable PeerHandshake peer) {
         return new TracedConnection(
                 shown, id(), peer == null ? "" : peer.serverName(), peer != null && peer.takesTraces());

@@ -3,12 +3,11 @@ package dev.natsbroker.broker.connection;
 import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.link.Inbound;
-import dev.natsbroker.broker.link.LinkOwner;
+import dev.natsbroker.broker.link.LinkHandler;
+import dev.natsbroker.broker.link.Liveness;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.OutboundLink;
-import dev.natsbroker.broker.link.RevocationWatcher;
 import dev.natsbroker.broker.link.Staging;
-import dev.natsbroker.broker.link.TlsCandidate;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
@@ -21,35 +20,27 @@ import dev.natsbroker.broker.protocol.ConnectOptions;
 import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.runtime.Moment;
 import dev.natsbroker.broker.runtime.ServerLog;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client at its socket: what comes in goes to its {@link ClientSession}, which decides what the bytes mean; what goes out leaves by its
- * {@link OutboundLink}.
+ * The connection of a client: its {@link ClientSession} interprets what is received, and its {@link OutboundLink} sends.
  *
- * <p>Owned by its event loop; publishers of other threads call {@link #deliver}.
+ * <p>Owned by its event loop; publishers on other threads call {@link #deliver}.
  */
-public final class ClientConnection extends ChannelInboundHandlerAdapter
-        implements MessageSink, LinkOwner, TlsCandidate {
+public final class ClientConnection extends LinkHandler implements MessageSink, Liveness.Target {
     private final long id;
     private final Clients clients;
     private final @Nullable WebRequest web;
-    private final LoopContext loop;
-    private final OutboundLink link;
     private final ClientSession session;
     private final ClientReader reader;
     private final Inbound inbound;
     private final ClientLabel label;
     private final Moment start;
     private volatile @Nullable TlsInfo tls;
-    private volatile @Nullable CloseReason closeReason;
     private long inMessages;
     private long inBytes;
     private long stalls;
@@ -62,42 +53,36 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     /** The same for a client that came by WebSocket with the request {@code web}, unless that is null. */
     public ClientConnection(
             Clients clients, LoopContext loop, InetSocketAddress remoteAddress, @Nullable WebRequest web) {
+        super(loop, settingsOf(clients, web).link());
         this.id = clients.nextId();
         this.clients = clients;
         this.web = web;
         this.tls = web == null ? null : web.tls();
-        this.loop = loop;
         this.label = new ClientLabel(remoteAddress, id, web);
         this.start = Moment.now(clients.clock());
-        this.link = new OutboundLink(loop, this, settings().link());
         this.session = new ClientSession(this, clients, loop);
         this.reader = new ClientReader(this, clients.decoderOf(loop));
         this.inbound = new Inbound(link, reader);
     }
 
-    @Override
-    public void handlerAdded(ChannelHandlerContext added) {
-        link.attach(added);
-    }
-
-    /** Registers the connection and greets the client, unless the server is full. Called on the event loop. */
+    /** Registers the connection and sends INFO, unless the server is full. Called on the event loop. */
     public void open() {
         clients.debug(this, "Client connection created");
         session.greet(clients.tryOpen(this), true);
         if (!isClosing()) {
             session.begin();
         }
-        flush(); // last: a client that has read INFO finds the time-outs running
+        flush(); // last: a client that has read INFO finds the timeouts running
     }
 
-    // ---- until it is settled where the client is ----
+    // ---- the PROXY protocol ----
 
-    /** A proxy may still say where the client is. Called before the connection is opened. */
+    /** A PROXY header may still change the client's address. Called before the connection is opened. */
     public void awaitAddress() {
         label.awaitAddress();
     }
 
-    /** It is settled where the client is: at {@code source}, or at the socket's other end if that is null. */
+    /** The client's address is final: {@code source}, or the socket's remote address if that is null. */
     public void addressSettled(@Nullable InetSocketAddress source) {
         label.settleAddress(source);
     }
@@ -110,7 +95,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    // ---- until it is settled whether the connection is encrypted ----
+    // ---- TLS ----
 
     @Override
     public boolean openBeforeTls(boolean withInfo) {
@@ -151,11 +136,6 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
-    public RevocationWatcher revocations() {
-        return loop.revocations();
-    }
-
-    @Override
     public void throttled() {
         session.refuse(ProtocolError.CONNECTION_THROTTLED.line());
         close(CloseReason.MAX_CONNECTIONS_EXCEEDED);
@@ -163,38 +143,17 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void tlsFailed(String problem, boolean probe) {
-        if (!isClosing()) {
-            clients.log()
-                    .write(
-                            probe ? ServerLog.Level.DEBUG : ServerLog.Level.ERROR,
-                            label() + "TLS handshake error: " + problem);
-        }
-        if (end(CloseReason.TLS_HANDSHAKE_ERROR)) {
-            link.discard();
-            // later, because TLS may be about to send the alert that tells the client why
-            loop.execute(() -> link.context().close());
-        }
+        abortHandshake("TLS handshake error: " + problem, probe);
     }
 
-    // ---- bytes in ----
+    // ---- reading ----
 
     @Override
-    public void channelRead(ChannelHandlerContext channel, Object received) {
-        ByteBuf buffer = (ByteBuf) received;
-        try {
-            loop.crossLoop().receive();
-            inbound.read(buffer);
-        } finally {
-            buffer.release();
-        }
+    protected Inbound inbound() {
+        return inbound;
     }
 
-    /** Goes on decoding after a decision. */
-    void resumeDecoding() {
-        inbound.resume();
-    }
-
-    /** Counts a pause of this client for the sake of its receivers, if it is one that operators should know of. */
+    /** Counts a stall of this client by slow receivers, if it is long enough to report. */
     void countStall(long nanos) {
         if (nanos >= OutboundLink.LONG_STALL_NANOS) {
             stalls++;
@@ -209,11 +168,11 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
         loop.counters().received(messages, bytes);
     }
 
-    // ---- bytes out ----
+    // ---- writing ----
 
     @Override
     public boolean deliver(Message message, Subscription subscription, DeliveryBatch batch) {
-        if (subscription.isClosed() || closeReason != null || !session.mayReceive(message, subscription)) {
+        if (subscription.isClosed() || isClosing() || !session.mayReceive(message, subscription)) {
             return false;
         }
         Staging target = link.staging(batch);
@@ -252,106 +211,50 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
         return new TracedConnection(ConnectionKind.CLIENT, id, name == null ? "" : name, false);
     }
 
-    /** Adds a control line to what goes to the client. */
-    void send(byte[] line) {
-        link.staged().append(line);
-    }
-
-    /** What the loop has for the client. */
+    /** What the event loop has staged for the client. */
     Staging staged() {
         return link.staged();
     }
 
-    /** Sends off what this loop has staged for anybody. */
-    @Override
-    public void flush() {
-        loop.flush();
-    }
+    // ---- liveness ----
 
     @Override
-    public void channelWritabilityChanged(ChannelHandlerContext channel) {
-        if (channel.channel().isWritable()) {
-            link.flushQueue();
-        }
-        channel.fireChannelWritabilityChanged();
+    public long pingIntervalNanos() {
+        return settings().pingIntervalNanos();
     }
 
     @Override
-    public void tooMuchPending(String why) {
-        cutOff(why, CloseReason.SLOW_CONSUMER_PENDING_BYTES);
+    public int pingMax() {
+        return clients.settings().pingMax();
     }
 
     @Override
-    public void writeDeadlineExceeded(String why) {
-        cutOff(why, CloseReason.SLOW_CONSUMER_WRITE_DEADLINE);
+    public void pingTimerFired() {
+        clients.debug(this, "Client Ping Timer");
     }
 
-    private void cutOff(String why, CloseReason reason) {
-        if (!isClosing()) {
-            clients.log().info(label() + "Slow Consumer Detected: " + why);
-            closeAtOnce(reason);
-        }
+    @Override
+    public void sendPing() {
+        session.sendPing();
+        flush();
     }
 
-    // ---- the end ----
-
-    /** Whether the end was decided; nothing more is decoded or delivered. */
-    boolean isClosing() {
-        return closeReason != null;
+    @Override
+    public void closeAsStale() {
+        session.fail(ProtocolError.STALE_CONNECTION);
+        flush();
     }
 
-    /** Why the connection ends; null while it goes on. */
-    public @Nullable CloseReason closeReason() {
-        return closeReason;
-    }
+    // ---- closing ----
 
-    /** Ends the connection after what is staged for the client was sent. */
-    void close(CloseReason reason) {
-        if (end(reason)) {
-            link.closeAfterLast();
-        }
-    }
-
-    /** Ends the connection now; what waits for the client is dropped. */
-    private void closeAtOnce(CloseReason reason) {
-        if (end(reason)) {
-            link.discard();
-            link.context().close();
-        }
-    }
-
-    /** Asks for the end from any thread. */
-    public void requestClose(CloseReason reason) {
-        loop.run(() -> close(reason));
-    }
-
-    private boolean end(CloseReason reason) {
-        if (closeReason != null) {
-            return false;
-        }
-        closeReason = reason;
+    @Override
+    protected void onClose(CloseReason reason) {
         clients.debug(this, "Client connection closed: " + reason.text());
         session.countPublished();
         clients.close(this, reason);
         session.end();
         inbound.discard();
         reader.discard();
-        return true;
-    }
-
-    @Override
-    public void channelInactive(ChannelHandlerContext channel) {
-        end(CloseReason.CLIENT_CLOSED);
-        link.discard();
-        channel.fireChannelInactive();
-    }
-
-    @Override
-    public void userEventTriggered(ChannelHandlerContext channel, Object event) {
-        if (event instanceof ChannelInputShutdownEvent) {
-            inbound.end();
-        }
-        channel.fireUserEventTriggered(event);
     }
 
     @Override
@@ -363,7 +266,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
                     .error(label()
                             + (malformed ? "read error: " + cause.getMessage() : "Client connection failed: " + cause));
         }
-        closeAtOnce(CloseReason.READ_ERROR);
+        abort(CloseReason.READ_ERROR);
     }
 
     // ---- changes from outside ----
@@ -378,10 +281,11 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
         session.announceInfo();
     }
 
-    // ---- who it is ----
+    // ---- identity and statistics ----
 
-    LoopContext loop() {
-        return loop;
+    @Override
+    protected ServerLog log() {
+        return clients.log();
     }
 
     /** The connection's number. */
@@ -399,7 +303,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
         return session.permissions();
     }
 
-    /** Asks the client to look for another server. Returns false if it would not understand that. Any thread may call it. */
+    /** Asks the client to reconnect to another server. Returns false if it would not understand that. Any thread may call it. */
     public boolean requestDeparture() {
         if (!session.takesInfo()) {
             return false;
@@ -413,8 +317,12 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
         return session;
     }
 
-    /** What applies to clients that come the same way. */
+    /** The settings of the client's listener. */
     ClientSettings settings() {
+        return settingsOf(clients, web);
+    }
+
+    private static ClientSettings settingsOf(Clients clients, @Nullable WebRequest web) {
         return web == null ? clients.settings() : clients.webSocketSettings();
     }
 
@@ -422,7 +330,7 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
         return web == null ? ConnectionType.STANDARD : ConnectionType.WEBSOCKET;
     }
 
-    /** What the client said in CONNECT, with what its HTTP request adds to it. */
+    /** The options of CONNECT, with those that the HTTP request adds. */
     ConnectOptions complete(ConnectOptions options) {
         return web == null ? options : web.complete(options);
     }
@@ -447,8 +355,8 @@ public final class ClientConnection extends ChannelInboundHandlerAdapter
         label.identify(options, account, userName);
     }
 
-    /** What stands before each log line about this connection. */
-    String label() {
+    @Override
+    public String label() {
         return label.text();
     }
 

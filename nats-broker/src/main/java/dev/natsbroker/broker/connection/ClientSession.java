@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.connection;
 
 import dev.natsbroker.broker.auth.Permissions;
+import dev.natsbroker.broker.link.Liveness;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.Subscription;
@@ -16,6 +17,7 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * threads: these read fields that were set before a subscription became visible.
  */
 final class ClientSession implements ClientOperations {
+    private static final long FIRST_PING_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private final ClientConnection connection;
     private final Clients clients;
     private final Liveness liveness;
@@ -56,7 +60,7 @@ final class ClientSession implements ClientOperations {
         this.settings = connection.settings();
         this.maxPayload = settings.maxPayload();
         this.trace = new ProtocolTrace(connection, clients);
-        this.liveness = new Liveness(connection, clients, loop.timers());
+        this.liveness = new Liveness(connection, clients.clock(), loop.timers());
         this.login = new Login(this, connection, clients, loop);
         this.publisher = new ClientPublisher(connection, login, trace, loop);
         this.subscriptions = new ClientSubscriptions(connection, login, trace, clients);
@@ -141,7 +145,8 @@ final class ClientSession implements ClientOperations {
         connecting = true;
         options = connection.complete(merged);
         verbose = merged.verbose();
-        liveness.connected();
+        liveness.estimateRtt();
+        liveness.pingSoon(FIRST_PING_NANOS, clients.random());
         login.logIn();
     }
 

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.link;
 
 import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.protocol.CloseReason;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -76,10 +77,14 @@ final class Backlog {
     }
 
     private void cutOff() {
-        owner.tooMuchPending("MaxPending of " + link.limits().maxPending() + " Exceeded");
+        owner.slowConsumer(
+                CloseReason.SLOW_CONSUMER_PENDING_BYTES,
+                "MaxPending of " + link.limits().maxPending() + " Exceeded");
     }
 
     void cutOffForMemory() {
-        owner.tooMuchPending(queue.pendingBytes() + " bytes wait for it, and the memory for all clients is used up");
+        owner.slowConsumer(
+                CloseReason.SLOW_CONSUMER_PENDING_BYTES,
+                queue.pendingBytes() + " bytes wait for it, and the memory for all clients is used up");
     }
 }

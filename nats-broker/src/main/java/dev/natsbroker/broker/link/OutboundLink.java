@@ -33,7 +33,7 @@ public final class OutboundLink implements BatchedOutput {
     private long messageBytes;
 
     /** A link on {@code loop}; of no use before {@link #attach}. */
-    public OutboundLink(LoopContext loop, LinkOwner owner, LinkLimits limits) {
+    OutboundLink(LoopContext loop, LinkOwner owner, LinkLimits limits) {
         this.loop = loop;
         this.limits = limits;
         this.queue = new OutboundQueue(this, loop);
@@ -43,7 +43,7 @@ public final class OutboundLink implements BatchedOutput {
     }
 
     /** The owner stands in the socket's pipeline now. */
-    public void attach(ChannelHandlerContext added) {
+    void attach(ChannelHandlerContext added) {
         this.context = added;
     }
 

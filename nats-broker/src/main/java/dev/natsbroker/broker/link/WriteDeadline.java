@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.link;
 
+import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.runtime.Durations;
 
 /**
@@ -36,7 +37,9 @@ final class WriteDeadline {
             arm();
             return;
         }
-        owner.writeDeadlineExceeded("WriteDeadline of " + Durations.text(limits.writeDeadlineNanos())
-                + " exceeded with 1 chunks of " + pending + " total bytes.");
+        owner.slowConsumer(
+                CloseReason.SLOW_CONSUMER_WRITE_DEADLINE,
+                "WriteDeadline of " + Durations.text(limits.writeDeadlineNanos()) + " exceeded with 1 chunks of "
+                        + pending + " total bytes.");
     }
 }

@@ -50,7 +50,7 @@ final class PackageTable {
         row("events", "json", "message", "runtime");
         row("trace", "account", "json", "message", "subject");
         row("routing", "trace", "account", "config", "json", "message", "subject", "runtime");
-        row("link", "lane", "routing", "account", "auth", "message", "runtime");
+        row("link", "lane", "routing", "account", "auth", "protocol", "message", "runtime");
         row(
                 "connection",
                 "link",

@@ -1,0 +1,173 @@
+package dev.natsbroker.broker.link;
+
+import dev.natsbroker.broker.protocol.CloseReason;
+import dev.natsbroker.broker.runtime.ServerLog;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the connections of clients and of servers have in common at the socket: the {@link OutboundLink}, the handling of a slow consumer,
+ * and closing exactly once, for one reason. A base class, so that a connection needs no further object. Owned by its event loop.
+ */
+public abstract class LinkHandler extends ChannelInboundHandlerAdapter implements LinkOwner, TlsCandidate {
+    /** The event loop that owns the connection. */
+    protected final LoopContext loop;
+
+    /** What is sent to the peer. */
+    protected final OutboundLink link;
+
+    private volatile @Nullable CloseReason closeReason;
+
+    /** A connection on {@code loop}. */
+    @SuppressWarnings("this-escape") // the link only keeps the reference
+    protected LinkHandler(LoopContext loop, LinkLimits limits) {
+        this.loop = loop;
+        this.link = new OutboundLink(loop, this, limits);
+    }
+
+    /** The prefix of each log line about this connection. */
+    public abstract String label();
+
+    /** The server's log. */
+    protected abstract ServerLog log();
+
+    /** What is received from the peer. */
+    protected abstract Inbound inbound();
+
+    /** Releases the connection's state. Called once, before the socket closes. */
+    protected abstract void onClose(CloseReason reason);
+
+    /** The event loop that owns the connection. */
+    public final LoopContext loop() {
+        return loop;
+    }
+
+    @Override
+    public final RevocationWatcher revocations() {
+        return loop.revocations();
+    }
+
+    @Override
+    public final void handlerAdded(ChannelHandlerContext added) {
+        link.attach(added);
+    }
+
+    // ---- reading ----
+
+    @Override
+    public void channelRead(ChannelHandlerContext channel, Object received) {
+        ByteBuf buffer = (ByteBuf) received;
+        try {
+            loop.crossLoop().receive();
+            inbound().read(buffer);
+        } finally {
+            buffer.release();
+        }
+    }
+
+    /** Continues decoding after an asynchronous decision, such as authentication. */
+    public final void resumeDecoding() {
+        inbound().resume();
+    }
+
+    @Override
+    public final void userEventTriggered(ChannelHandlerContext channel, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            inbound().end();
+        }
+        channel.fireUserEventTriggered(event);
+    }
+
+    // ---- writing ----
+
+    /** Stages a control line for the peer. */
+    public final void send(byte[] line) {
+        link.staged().append(line);
+    }
+
+    /** Sends what this event loop has staged, for this connection and for all others. */
+    @Override
+    public final void flush() {
+        loop.flush();
+    }
+
+    @Override
+    public final void channelWritabilityChanged(ChannelHandlerContext channel) {
+        if (channel.channel().isWritable()) {
+            link.flushQueue();
+        }
+        channel.fireChannelWritabilityChanged();
+    }
+
+    @Override
+    public final void slowConsumer(CloseReason reason, String detail) {
+        if (!isClosing()) {
+            log().info(label() + "Slow Consumer Detected: " + detail);
+            abort(reason);
+        }
+    }
+
+    // ---- closing ----
+
+    /** Whether the connection is closing or closed; nothing more is decoded or delivered. Any thread. */
+    public final boolean isClosing() {
+        return closeReason != null;
+    }
+
+    /** Why the connection was closed; null while it is open. Any thread. */
+    public final @Nullable CloseReason closeReason() {
+        return closeReason;
+    }
+
+    /** Closes the connection after sending what is staged and pending. */
+    public final void close(CloseReason reason) {
+        if (beginClose(reason)) {
+            link.closeAfterLast();
+        }
+    }
+
+    /** The same from any thread. */
+    public final void requestClose(CloseReason reason) {
+        loop.run(() -> close(reason));
+    }
+
+    /** Closes the connection now, and drops what is staged and pending. */
+    protected final void abort(CloseReason reason) {
+        if (beginClose(reason)) {
+            link.discard();
+            link.context().close();
+        }
+    }
+
+    /** Logs a failed TLS handshake and closes the connection; see {@link #tlsFailed} for {@code probe}. */
+    protected final void abortHandshake(String logText, boolean probe) {
+        if (!isClosing()) {
+            log().write(probe ? ServerLog.Level.DEBUG : ServerLog.Level.ERROR, label() + logText);
+        }
+        if (beginClose(CloseReason.TLS_HANDSHAKE_ERROR)) {
+            link.discard();
+            // later, because TLS may be about to send the alert with the reason
+            loop.execute(() -> link.context().close());
+        }
+    }
+
+    @Override
+    public final void channelInactive(ChannelHandlerContext channel) {
+        beginClose(CloseReason.CLIENT_CLOSED);
+        link.discard();
+        channel.fireChannelInactive();
+    }
+
+    /** Returns false if the connection was closing already. */
+    private boolean beginClose(CloseReason reason) {
+        if (isClosing()) {
+            return false;
+        }
+        closeReason = reason;
+        onClose(reason);
+        return true;
+    }
+}
