@@ -10,17 +10,17 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects to one other server, and again whenever that fails or ends, until it is stopped. The pause between two attempts is the same each time,
- * or doubles up to a limit. Owned by the event loop that it was made for.
+ * Connects to one other server, and again whenever that fails or ends, until it is stopped. The delay between two attempts is constant, or
+ * doubles up to a limit; random jitter is added. Owned by the event loop that it was made for.
  */
 public final class Dialer {
-    private static final long PAUSE_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
-    /** Two servers that lose each other at the same time should not meet each other's attempt again. */
+    private static final long BACKOFF_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /** Keeps two servers that lose their connection from dialing each other at the same time. */
     private static final long JITTER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /** Whom to connect to, and what comes of it. Called on the dialer's loop, but for {@link #connected}. */
+    /** Supplies the address and receives the result. Called on the dialer's loop, but for {@link #connected}. */
     public interface Target {
         /** The host of the next attempt. */
         String host();
@@ -39,7 +39,7 @@ public final class Dialer {
         /** Takes over a socket, on its event loop. */
         void connected(PeerSocket socket);
 
-        /** There have been {@code attempts} in vain; returns whether there shall be more. */
+        /** Attempt number {@code attempts} has failed; returns whether to try again. */
         boolean failed(int attempts, String why);
     }
 
@@ -48,8 +48,8 @@ public final class Dialer {
     private final Network network;
     private final RandomGenerator random;
     private final Target target;
-    private final long pauseNanos;
-    private final boolean doublesPauses;
+    private final long reconnectNanos;
+    private final boolean hasBackoff;
     private int attempts;
     private boolean isBusy;
     /** The pause before the next attempt, if there is one. */
@@ -62,23 +62,23 @@ public final class Dialer {
      *
      * @param owner the loop that owns the dialer
      * @param connections the loop that serves its connections
-     * @param pauseNanos the pause between two attempts
-     * @param doublesPauses whether pauses get longer
+     * @param reconnectNanos the delay between two attempts
+     * @param hasBackoff whether the delay doubles with each failed attempt
      */
-    public Dialer(
+    Dialer(
             LoopContext owner,
             LoopContext connections,
             Network network,
             RandomGenerator random,
-            long pauseNanos,
-            boolean doublesPauses,
+            long reconnectNanos,
+            boolean hasBackoff,
             Target target) {
         this.owner = owner;
         this.connections = connections;
         this.network = network;
         this.random = random;
-        this.pauseNanos = pauseNanos;
-        this.doublesPauses = doublesPauses;
+        this.reconnectNanos = reconnectNanos;
+        this.hasBackoff = hasBackoff;
         this.target = target;
     }
 
@@ -90,7 +90,7 @@ public final class Dialer {
         }
     }
 
-    /** The other server is known to be there: a pause that has begun ends now. */
+    /** The other server is known to be up: skips the rest of the delay. */
     public void hurry() {
         if (pause != null) {
             owner.timers().cancel(pause);
@@ -98,9 +98,9 @@ public final class Dialer {
         }
     }
 
-    /** The connection has ended: connects again after a pause. */
+    /** The connection has ended: connects again after the delay. */
     public void restart() {
-        start(pauseNanos + random.nextLong(JITTER_NANOS));
+        start(reconnectNanos + random.nextLong(JITTER_NANOS));
     }
 
     private void dial() {
@@ -133,13 +133,14 @@ public final class Dialer {
         attempts++;
         isBusy = false;
         if (!isStopped && target.failed(attempts, why)) {
-            long pause =
-                    doublesPauses ? Math.min(PAUSE_MAX_NANOS, pauseNanos << Math.min(attempts - 1, 10)) : pauseNanos;
+            long pause = hasBackoff
+                    ? Math.min(BACKOFF_MAX_NANOS, reconnectNanos << Math.min(attempts - 1, 10))
+                    : reconnectNanos;
             start(pause + random.nextLong(JITTER_NANOS));
         }
     }
 
-    /** Connects no more. */
+    /** Stops dialing for good. */
     public void stop() {
         isStopped = true;
     }

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.cluster.gateway;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Accounts;
-import dev.natsbroker.broker.cluster.Dialer;
+import dev.natsbroker.broker.cluster.DialerFactory;
 import dev.natsbroker.broker.cluster.GatewayReplies;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerFigures;
@@ -31,7 +31,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,15 +49,12 @@ public final class Gateways {
     /** Control lines between servers may be so many times longer than those of clients. */
     private static final int LINE_FACTOR = 16;
 
-    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     private static final String KIND = "Gateway";
 
     private final PeerHost host;
     private final Accounts accounts;
     private final LoopContext owner;
-    private final List<LoopContext> loops;
-    private final Network network;
+    private final DialerFactory dialers;
     private volatile GatewaySettings settings;
     private final GatewayEvents events;
     private final byte[] replyPrefix;
@@ -66,7 +62,6 @@ public final class Gateways {
     private final List<InboundGateway> inbound = new CopyOnWriteArrayList<>();
     private final Map<Account, RecentInterest> recent = new ConcurrentHashMap<>();
     private volatile boolean isStopped;
-    private int nextLoop;
 
     /**
      * The gateways of one server.
@@ -83,8 +78,7 @@ public final class Gateways {
         this.host = host;
         this.accounts = accounts;
         this.owner = loops.get(0);
-        this.loops = loops;
-        this.network = network;
+        this.dialers = new DialerFactory(loops, network, host.random());
         this.settings = settings;
         this.events = events;
         this.replyPrefix =
@@ -228,7 +222,7 @@ public final class Gateways {
         if (cluster == null) {
             socket.accept(connection, settings.tls());
         } else {
-            owner.run(() -> cluster.connected(true));
+            owner.run(cluster::opened);
             socket.connect(
                     connection,
                     settings.tls(),
@@ -271,7 +265,7 @@ public final class Gateways {
     }
 
     private RemoteCluster add(String name, List<ServerUrl> urls, boolean isConfigured) {
-        RemoteCluster added = new RemoteCluster(this, name, urls, isConfigured);
+        RemoteCluster added = new RemoteCluster(this, dialers, name, urls, isConfigured);
         remotes.put(name, added);
         return added;
     }
@@ -286,7 +280,7 @@ public final class Gateways {
             cluster.connection(null);
         }
         if (!isStopped) {
-            owner.run(() -> cluster.connected(false));
+            owner.run(() -> cluster.reconnect());
         }
     }
 
@@ -307,12 +301,6 @@ public final class Gateways {
         for (int i = 0; i < all.size(); i++) {
             all.get(i).rank(i);
         }
-    }
-
-    Dialer dialer(RemoteCluster target) {
-        LoopContext serving = loops.get(nextLoop++ % loops.size());
-        return new Dialer(
-                owner, serving, network, host.random(), PAUSE_NANOS, options().connectBackoff(), target);
     }
 
     // ---- changes from outside ----

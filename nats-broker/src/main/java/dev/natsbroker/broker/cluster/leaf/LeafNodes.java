@@ -3,7 +3,7 @@ package dev.natsbroker.broker.cluster.leaf;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.auth.ConnectionAdmission;
-import dev.natsbroker.broker.cluster.Dialer;
+import dev.natsbroker.broker.cluster.DialerFactory;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerHost;
@@ -55,8 +55,7 @@ public final class LeafNodes {
     private final PeerHost host;
     private final Accounts accounts;
     private final LoopContext owner;
-    private final List<LoopContext> loops;
-    private final Network network;
+    private final DialerFactory dialers;
     private final LeafSettings settings;
     private volatile @Nullable TlsSetup tls;
     private final List<LeafNode> open = new CopyOnWriteArrayList<>();
@@ -68,7 +67,6 @@ public final class LeafNodes {
     private volatile LeafWatcher watcher = LeafWatcher.NONE;
     private volatile List<String> webSocketUrlsOfOthers = List.of();
     private volatile boolean isStopped;
-    private int nextLoop;
 
     /**
      * The leaf nodes of one server.
@@ -86,8 +84,7 @@ public final class LeafNodes {
         this.host = host;
         this.accounts = accounts;
         this.owner = loops.get(0);
-        this.loops = loops;
-        this.network = network;
+        this.dialers = new DialerFactory(loops, network, host.random());
         this.settings = settings;
         this.tls = tls;
     }
@@ -262,7 +259,7 @@ public final class LeafNodes {
         if (remote == null) {
             socket.acceptWithInfo(connection, tls);
         } else {
-            owner.run(() -> remote.connected(true));
+            owner.run(remote::opened);
             socket.acceptWithInfo(connection, null); // the session begins TLS, before or after INFO
         }
     }
@@ -304,7 +301,7 @@ public final class LeafNodes {
             accounts.leafNodesChanged(peer.account());
         }
         if (node instanceof SolicitedLeafNode solicited && !isStopped) {
-            owner.run(() -> solicited.remote().connected(false));
+            owner.run(() -> solicited.remote().reconnect());
         }
     }
 
@@ -319,10 +316,8 @@ public final class LeafNodes {
         return List.copyOf(closed);
     }
 
-    Dialer dialer(LeafRemote remote) {
-        LoopContext serving = loops.get(nextLoop++ % loops.size());
-        return new Dialer(
-                owner, serving, network, host.random(), options().reconnect().toNanos(), false, remote);
+    DialerFactory dialers() {
+        return dialers;
     }
 
     // ---- changes from outside ----

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.cluster.route;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.cluster.Dialer;
+import dev.natsbroker.broker.cluster.DialerFactory;
 import dev.natsbroker.broker.cluster.GatewayReplies;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerHandshake;
@@ -62,8 +63,7 @@ public final class Routes {
     private final PeerHost host;
     private final Accounts accounts;
     private final LoopContext owner;
-    private final List<LoopContext> loops;
-    private final Network network;
+    private final DialerFactory dialerFactory;
     private final RouteEvents events;
     private volatile RouteSettings settings;
     private final Map<String, ClusterPeer> peers = new LinkedHashMap<>();
@@ -73,7 +73,6 @@ public final class Routes {
     private volatile List<Route> open = List.of();
     private volatile GatewayReplies.Listener gatewayReplies = GatewayReplies.Listener.NONE;
     private boolean isStopped;
-    private int nextLoop;
 
     /**
      * The routes of one server.
@@ -92,8 +91,7 @@ public final class Routes {
         this.host = host;
         this.accounts = accounts;
         this.owner = loops.get(0);
-        this.loops = loops;
-        this.network = network;
+        this.dialerFactory = new DialerFactory(loops, network, host.random());
         this.settings = settings;
         this.name = name;
         this.info = new AtomicReference<>(settings.info());
@@ -399,10 +397,9 @@ public final class Routes {
     }
 
     Dialer dialer(RouteDialer target) {
-        LoopContext serving = loops.get(nextLoop++ % loops.size());
-        boolean doublesPauses =
+        boolean hasBackoff =
                 settings.options().connectBackoff() || !target.request().isConfigured();
-        return new Dialer(owner, serving, network, host.random(), PAUSE_NANOS, doublesPauses, target);
+        return dialerFactory.create(PAUSE_NANOS, hasBackoff, target);
     }
 
     boolean isConnected(String serverId, RouteSlot slot) {
