@@ -20,12 +20,8 @@ import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.transport.Network;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -66,11 +62,10 @@ public final class Routes {
     private final DialerFactory dialerFactory;
     private final RouteEvents events;
     private volatile RouteSettings settings;
-    private final Map<String, ClusterPeer> peers = new LinkedHashMap<>();
+    private final ClusterPeers peers;
     private final RouteDialers dialers;
     private volatile ClusterName name;
     private final AtomicReference<PeerHandshake> info;
-    private volatile List<Route> open = List.of();
     private volatile GatewayReplies.Listener gatewayReplies = GatewayReplies.Listener.NONE;
     private boolean isStopped;
 
@@ -96,6 +91,7 @@ public final class Routes {
         this.name = name;
         this.info = new AtomicReference<>(settings.info());
         this.events = events;
+        this.peers = new ClusterPeers(events);
         this.dialers = new RouteDialers(this, network);
     }
 
@@ -160,7 +156,7 @@ public final class Routes {
      * @param reply from another cluster, with the names still before its subject
      */
     public @Nullable LinkSink missingWayOf(Message reply, MatchCache receivers) {
-        return ReplyRoutes.missingWayOf(reply, receivers, open);
+        return ReplyRoutes.missingWayOf(reply, receivers, peers.routes());
     }
 
     int maxControlLine() {
@@ -204,7 +200,7 @@ public final class Routes {
             return refusal;
         }
         takeOver(ClusterName.of(said));
-        ClusterPeer peer = peers.get(said.serverId());
+        ClusterPeer peer = peers.find(said.serverId());
         boolean isNew = peer == null;
         if (peer == null) {
             peer = new ClusterPeer(said, settings);
@@ -216,18 +212,18 @@ public final class Routes {
         if (present != null && !RouteChecks.isBetter(route, present, said, settings)) {
             return RouteRejection.silent("Duplicate route to " + said.serverName(), CloseReason.DUPLICATE_ROUTE);
         }
-        peers.put(peer.id(), peer);
+        peers.add(peer);
         peer.put(route);
         if (present != null) {
             present.connection().requestClose(CloseReason.DUPLICATE_ROUTE);
         }
         if (isNew) {
             host.log().info(route.connection().label() + "Route connection registered");
-            Gossip.spread(route, said, allPeers());
-            publishUrls();
+            Gossip.spread(route, said, peers.all());
+            peers.publishUrls();
         }
         repeatGossipLater(peer);
-        publishOpen();
+        peers.publishRoutes();
         return null;
     }
 
@@ -235,7 +231,7 @@ public final class Routes {
         if (peer.awaitGossip(true)) {
             owner.timers().after(GOSSIP_AGAIN_NANOS, () -> {
                 peer.awaitGossip(false);
-                Gossip.repeat(peer, allPeers());
+                Gossip.repeat(peer, peers.all());
             });
         }
     }
@@ -244,14 +240,14 @@ public final class Routes {
         if (name.yieldsTo(other)) {
             name = other;
             host.log().info("Cluster name updated to " + other.text());
-            open.forEach(route -> route.connection().requestClose(CloseReason.CLUSTER_NAME_CONFLICT));
+            peers.closeAll(CloseReason.CLUSTER_NAME_CONFLICT);
             events.clusterNamed(other.text());
         }
     }
 
     /** The accounts whose interest is announced over {@code route}. */
     List<Account> carriedBy(Route route) {
-        ClusterPeer peer = peerOf(route);
+        ClusterPeer peer = peers.of(route);
         return peer == null
                 ? List.of()
                 : accounts.all().stream()
@@ -261,23 +257,13 @@ public final class Routes {
 
     /** There is one more account. Any thread. */
     public void accountAdded(Account account) {
-        owner.run(() -> allPeers()
+        owner.run(() -> peers.all()
                 .forEach(peer -> peer.routes().forEach(route -> route.added(account, peer.carries(route, account)))));
-    }
-
-    /** A copy, because a connection may end, and its server go, while something is sent there. */
-    private List<ClusterPeer> allPeers() {
-        return List.copyOf(peers.values());
-    }
-
-    private @Nullable ClusterPeer peerOf(Route route) {
-        PeerHandshake said = route.peer();
-        return said == null ? null : peers.get(said.serverId());
     }
 
     /** The other server has answered over {@code route}: whoever has asked for it opens the next one. */
     void confirmed(Route route) {
-        openNext(route.requestToSameServer(), peerOf(route), dialer -> dialer.start(0));
+        openNext(route.requestToSameServer(), peers.of(route), dialer -> dialer.start(0));
     }
 
     private void openNext(@Nullable RouteRequest request, @Nullable ClusterPeer peer, Consumer<Dialer> start) {
@@ -289,14 +275,13 @@ public final class Routes {
 
     /** {@code route} has ended. */
     void ended(Route route, CloseReason reason) {
-        ClusterPeer peer = peerOf(route);
+        ClusterPeer peer = peers.of(route);
         boolean wasInUse = peer != null && peer.remove(route);
         openingFailed(route.request(), reason == CloseReason.PARSE_ERROR ? REFUSED_NANOS : PAUSE_NANOS);
-        publishOpen();
+        peers.publishRoutes();
         boolean isWanted = reason != CloseReason.ROUTE_REMOVED;
         if (peer != null && wasInUse && !peer.isConnected()) {
-            peers.remove(peer.id());
-            publishUrls();
+            peers.remove(peer);
             if (isWanted) {
                 lookFor(peer, route);
             }
@@ -312,7 +297,7 @@ public final class Routes {
 
     /** Nothing came of a connection of a pool: asks for it again after a pause, because its accounts have no other way. */
     private void openingFailed(@Nullable RouteRequest request, long pauseNanos) {
-        for (ClusterPeer peer : allPeers()) {
+        for (ClusterPeer peer : peers.all()) {
             if (peer.openingFailed(request)) {
                 openNext(request, peer, dialer -> dialer.start(pauseNanos));
             }
@@ -331,7 +316,7 @@ public final class Routes {
 
     /** The other server of {@code route} has sent INFO again, about itself or about a third one. */
     void informed(Route route, PeerHandshake said) {
-        ClusterPeer sender = peerOf(route);
+        ClusterPeer sender = peers.of(route);
         if (sender == null) {
             return;
         }
@@ -341,11 +326,11 @@ public final class Routes {
             pin(route, sender, said);
         } else if (said.serverId().equals(sender.id())) {
             sender.update(said);
-            publishUrls();
+            peers.publishUrls();
         } else if (!isStopped
                 && !said.serverId().isEmpty()
                 && !said.serverId().equals(settings.info().serverId())
-                && !peers.containsKey(said.serverId())) {
+                && peers.find(said.serverId()) == null) {
             RouteRequest request = Gossip.request(said, settings.options().login());
             dialers.heardOf(request, said.serverId(), settings.implicitAttempts());
         }
@@ -364,23 +349,6 @@ public final class Routes {
         }
         route.tell(said.with("route_account", ""));
         openNext(route.requestToSameServer(), sender, dialer -> dialer.start(0));
-    }
-
-    private void publishUrls() {
-        events.clientUrlsChanged(urlsOfPeers("connect_urls"), urlsOfPeers("ws_connect_urls"));
-        events.leafNodeUrlsChanged(urlsOfPeers("leafnode_urls"));
-        events.gatewayUrlsChanged(urlsOfPeers("gateway_url"));
-    }
-
-    private List<String> urlsOfPeers(String field) {
-        return peers.values().stream()
-                .flatMap(peer -> peer.urls(field).stream())
-                .distinct()
-                .toList();
-    }
-
-    private void publishOpen() {
-        open = peers.values().stream().flatMap(peer -> peer.routes().stream()).toList();
     }
 
     // ---- connecting ----
@@ -403,7 +371,7 @@ public final class Routes {
     }
 
     boolean isConnected(String serverId, RouteSlot slot) {
-        ClusterPeer peer = peers.get(serverId);
+        ClusterPeer peer = peers.find(serverId);
         return serverId.equals(settings.info().serverId()) || (peer != null && peer.at(slot) != null);
     }
 
@@ -425,13 +393,13 @@ public final class Routes {
             dialers.retainConfigured(configured).forEach(this::disconnect);
             dialers.addConfigured(configured);
             if (changed.changesRightsOf(before)) {
-                open.forEach(route -> route.connection().requestClose(CloseReason.AUTHENTICATION_EXPIRED));
+                peers.closeAll(CloseReason.AUTHENTICATION_EXPIRED);
             }
         });
     }
 
     private void disconnect(RouteDialer dialer) {
-        peers.values().stream()
+        peers.all().stream()
                 .filter(peer -> dialer.isFor(peer.id()))
                 .flatMap(peer -> List.copyOf(peer.routes()).stream())
                 .toList()
@@ -441,25 +409,17 @@ public final class Routes {
     /** This server says something else of itself from now on: tells all others. Any thread. */
     public void inform(UnaryOperator<PeerHandshake> change) {
         info.updateAndGet(change);
-        owner.run(() -> allPeers()
-                .forEach(peer -> peer.routes().stream().findFirst().ifPresent(route -> route.tell(introduction()))));
+        owner.run(() -> peers.broadcast(introduction()));
     }
 
     /** Tells all others of something that is not about this server. Any thread. */
     public void tell(PeerHandshake news) {
-        owner.run(() ->
-                allPeers().forEach(peer -> peer.routes().stream().findFirst().ifPresent(route -> route.tell(news))));
+        owner.run(() -> peers.broadcast(news));
     }
 
     /** What each other server has said in a field of INFO, if it has. Any thread. */
     public List<String> said(String field) {
-        return open.stream()
-                .map(Route::peer)
-                .filter(Objects::nonNull)
-                .map(peer -> peer.text(field))
-                .filter(text -> !text.isEmpty())
-                .distinct()
-                .toList();
+        return peers.infoValues(field);
     }
 
     /** Connects to nobody any more, and ends all connections. */
@@ -467,7 +427,7 @@ public final class Routes {
         owner.run(() -> {
             isStopped = true;
             dialers.stop();
-            open.forEach(route -> route.connection().requestClose(CloseReason.SERVER_SHUTDOWN));
+            peers.closeAll(CloseReason.SERVER_SHUTDOWN);
         });
     }
 
@@ -483,13 +443,6 @@ public final class Routes {
 
     /** All connections, for monitoring. Any thread. */
     public List<RouteFigures> figures(boolean withSubscriptions) {
-        List<RouteFigures> figures = new ArrayList<>();
-        for (Route route : open) {
-            PeerHandshake said = route.peer();
-            if (said != null) {
-                figures.add(route.figures(said, withSubscriptions));
-            }
-        }
-        return figures;
+        return peers.figures(withSubscriptions);
     }
 }
