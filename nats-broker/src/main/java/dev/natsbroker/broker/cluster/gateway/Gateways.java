@@ -280,7 +280,7 @@ public final class Gateways {
             cluster.connection(null);
         }
         if (!isStopped) {
-            owner.run(() -> cluster.reconnect());
+            owner.run(cluster::reconnect);
         }
     }
 

@@ -31,7 +31,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections to the other servers of the cluster: who is there, which of two connections is kept, and who has to be connected to.
+ * Maintains the routes of this server: which servers it dials, and which of two duplicate routes it keeps.
  *
  * <p>Owned by one event loop, {@link #owner()}; connections of other loops ask it there.
  */
@@ -47,9 +47,9 @@ public final class Routes {
     private static final String PIN_REQUEST = "route_acc_add_reqid";
 
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** The other server has said why it wants no connection: it may have been too busy, or differ in its configuration. */
+    /** The delay after the other server has rejected a route: it may have been busy, or differ in its configuration. */
     private static final long REFUSED_NANOS = TimeUnit.SECONDS.toNanos(10);
-    /** A server that was connected to is left time to connect again by itself. */
+    /** How long a server that had dialed this one has to reconnect, before this one dials. */
     private static final long OTHERS_TURN_NANOS = TimeUnit.SECONDS.toNanos(3);
     /** By then those who have heard of a new server have connected to it, so that it does not dial them at the same time. */
     private static final long GOSSIP_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -114,23 +114,23 @@ public final class Routes {
         return settings;
     }
 
-    /** What this server says of itself. */
+    /** This server's INFO. */
     PeerHandshake introduction() {
         return name.addTo(info.get());
     }
 
-    /** What this server says first when it connects to another one. */
+    /** This server's CONNECT. */
     PeerHandshake credentials(RouteRequest request) {
         return name.addTo(settings.credentials(request.login()));
     }
 
-    /** Finds out what speaks against a server that has sent CONNECT, and tells {@code answer}, with null if nothing does; maybe on another thread. */
+    /** Checks another server's CONNECT. Calls {@code answer} with the rejection or null, possibly on another thread. */
     void check(PeerHandshake connect, @Nullable TlsInfo tls, Consumer<@Nullable RouteRejection> answer) {
         Executor checker = settings.login().isSlow() ? host.slowLogins() : Runnable::run;
         checker.execute(() -> answer.accept(RouteChecks.refusalOfConnect(connect, tls, settings, name)));
     }
 
-    /** Whether this server tells others of its own subscriptions with this subject and queue group. */
+    /** Whether this server announces its own subscriptions with this subject and queue group. */
     boolean mayImport(byte[] subject, byte @Nullable [] queue) {
         return settings.imports().maySubscribe(subject, queue);
     }
@@ -186,7 +186,7 @@ public final class Routes {
         }
     }
 
-    /** Takes {@code route} to the server that has said {@code said}, unless something speaks against it, which is returned. */
+    /** Registers {@code route} to the server whose INFO is {@code said}. Returns the rejection, or null. */
     @Nullable
     RouteRejection register(Route route, PeerHandshake said) {
         if (dialers.isRemoved(route.request())) {
@@ -286,7 +286,7 @@ public final class Routes {
                 lookFor(peer, route);
             }
         } else if (wasInUse && isWanted) {
-            openNext(route.requestToSameServer(), peer, Dialer::restart); // its accounts have no other way
+            openNext(route.requestToSameServer(), peer, Dialer::restart); // its accounts have no other route
         }
         boolean isSelf = reason == CloseReason.DUPLICATE_SERVER_NAME;
         if (!isSelf) {
@@ -295,7 +295,7 @@ public final class Routes {
         }
     }
 
-    /** Nothing came of a connection of a pool: asks for it again after a pause, because its accounts have no other way. */
+    /** A pooled route has failed to open: dials it again after a delay, because its accounts have no other route. */
     private void openingFailed(@Nullable RouteRequest request, long pauseNanos) {
         for (ClusterPeer peer : peers.all()) {
             if (peer.openingFailed(request)) {
@@ -406,23 +406,23 @@ public final class Routes {
                 .forEach(route -> route.connection().requestClose(CloseReason.ROUTE_REMOVED));
     }
 
-    /** This server says something else of itself from now on: tells all others. Any thread. */
+    /** Changes this server's INFO, and sends it to all others. Any thread. */
     public void inform(UnaryOperator<PeerHandshake> change) {
         info.updateAndGet(change);
         owner.run(() -> peers.broadcast(introduction()));
     }
 
-    /** Tells all others of something that is not about this server. Any thread. */
+    /** Sends all others an INFO that is not about this server. Any thread. */
     public void tell(PeerHandshake news) {
         owner.run(() -> peers.broadcast(news));
     }
 
-    /** What each other server has said in a field of INFO, if it has. Any thread. */
+    /** The distinct values of a field of the other servers' INFO. Any thread. */
     public List<String> said(String field) {
         return peers.infoValues(field);
     }
 
-    /** Connects to nobody any more, and ends all connections. */
+    /** Stops dialing, and closes all routes. */
     public void stop() {
         owner.run(() -> {
             isStopped = true;

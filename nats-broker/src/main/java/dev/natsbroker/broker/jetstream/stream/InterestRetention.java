@@ -55,7 +55,7 @@ final class InterestRetention {
     }
 
     /**
-     * A consumer that wanted {@code filter} from {@code fromSequence} on is gone or wants something else: removes what nobody else
+     * A consumer with {@code filter} was deleted or has changed its filter: removes what, from {@code fromSequence} on, no other one
      * needs. Long streams take several turns of the lane.
      */
     void interestLost(SubjectFilter filter, long fromSequence) {
@@ -70,8 +70,8 @@ final class InterestRetention {
     }
 
     /**
-     * Removes what the last run or the last leader has not come to. Without replicas a consumer may be missing that nobody has deleted, because it was
-     * in memory or its file is damaged: messages that no other one listens to stay for the application that creates it again.
+     * Completes the removals of the previous run or leader. Without replicas a consumer may be missing although it was not deleted, because it
+     * was in memory or its file is damaged: messages that match no other consumer stay for the application that creates it again.
      */
     void recover() {
         if (!isOn() || store.damage() != null) {
@@ -107,7 +107,7 @@ final class InterestRetention {
         return context.config().retention() == RetentionPolicy.INTEREST && context.isActive();
     }
 
-    /** Looks at one message; returns where to go on, 0 at the end. */
+    /** Checks one message; returns where to continue, 0 at the end. */
     private long sweep(SubjectFilter filter, long from, long last, Predicate<StoredMessage> isSpent) {
         long sequence = store.nextMatching(filter, from);
         if (sequence == 0 || sequence > last) {

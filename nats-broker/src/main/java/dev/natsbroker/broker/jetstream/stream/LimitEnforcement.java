@@ -16,16 +16,16 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Removes old messages after a stored message, and when limits are lowered. Many messages go in steps; the stream takes others meanwhile, and
- * has more than it may for some milliseconds. Owned by the lane.
+ * Removes old messages after a stored message, and when limits are lowered. Many messages are removed in steps; meanwhile the stream
+ * accepts new ones, and exceeds its limits for some milliseconds. Owned by the lane.
  */
 final class LimitEnforcement {
-    /** So many messages give way to a new one at once. */
+    /** The most messages that one new message removes synchronously. */
     private static final int AT_ONCE = 64;
-    /** While there are too many of them anyway, each new one takes two along: so they get fewer however fast new ones come. */
+    /** While the stream exceeds its limits, each new message removes two, so that it shrinks at any publish rate. */
     private static final int TAKEN_ALONG = 2;
 
-    /** To remove messages here and there takes so much longer than to remove the oldest. */
+    /** The cost of removing a message from the middle, relative to removing the oldest. */
     private static final int COST = 4;
 
     private final StreamContext context;
@@ -53,7 +53,7 @@ final class LimitEnforcement {
         }
     }
 
-    /** Fulfilled when the stream has no more than it may, whatever was changed so far. */
+    /** Completes when the stream is within its current limits. */
     CompletableFuture<Void> enforced() {
         return enforced;
     }

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a consumer that is about to be made or changed needs of its stream, found in steps before. Used on the stream's lane, but for
+ * The filter of a consumer that is about to be created or updated, prepared in steps. Used on the stream's lane, except for
  * {@link #sort}.
  */
 public final class ReadyFilter {
@@ -42,7 +42,7 @@ public final class ReadyFilter {
         return lasts != null && lasts.count() > IncrementalTasks.TURN;
     }
 
-    /** To be called on any thread that nobody waits for, before {@link #during}. */
+    /** Called on any thread that may block, before {@link #during}. */
     public ReadyFilter sort() {
         if (lasts != null) {
             sorted = lasts.sorted();
@@ -50,7 +50,7 @@ public final class ReadyFilter {
         return this;
     }
 
-    /** Runs {@code change}, in which the stream gives what is ready to the consumer. */
+    /** Runs {@code change}, during which the stream gives this filter to the consumer. */
     public <T> T during(Supplier<T> change) {
         return filters.during(this, change);
     }

@@ -29,8 +29,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the API can ask of a stream. Called on its lane. A refusal is a {@link dev.natsbroker.broker.jetstream.model.JetStreamException}
- * with the error of the catalogue. Whoever answers a change waits with {@link #whenDurable}.
+ * The operations of the JetStream API on a stream. Called on its lane. A rejection is a {@link dev.natsbroker.broker.jetstream.model.JetStreamException}
+ * with the error of the catalogue. The response to a change waits with {@link #whenDurable}.
  */
 public final class StreamOperations {
     private static final byte[] EVERYTHING = {'>'};
@@ -66,7 +66,7 @@ public final class StreamOperations {
         this.onUpdate = onUpdate;
     }
 
-    /** Fulfilled with {@code value} once everything that was done so far is durable; at once without a journal. Fails with the store. */
+    /** Completes with {@code value} once everything that was done so far is durable; at once without a journal. Fails with the store. */
     public <T> CompletableFuture<T> whenDurable(T value) {
         return commit.whenDurable(value);
     }
@@ -102,8 +102,8 @@ public final class StreamOperations {
     }
 
     /**
-     * Shows the subjects that match, in steps: with many of them, the counts are not all of the same moment. Fulfilled on the lane when all
-     * were shown.
+     * Visits the subjects that match, in steps: with many of them, the counts are not all of the same moment. Completes on the lane when all
+     * were visited.
      */
     public CompletableFuture<Void> subjects(String filter, SubjectTotals totals) {
         CompletableFuture<Void> shown = new CompletableFuture<>();
@@ -120,7 +120,7 @@ public final class StreamOperations {
         return shown;
     }
 
-    /** Shows the deleted sequences as ranges, in steps. Fulfilled on the lane when all were shown. */
+    /** Visits the deleted sequences as ranges, in steps. Completes on the lane when all were visited. */
     public CompletableFuture<Void> deleted(RangeVisitor visitor) {
         CompletableFuture<Void> shown = new CompletableFuture<>();
         long[] next = {0};
@@ -140,8 +140,8 @@ public final class StreamOperations {
     }
 
     /**
-     * Makes ready for a consumer with this configuration: many filters and many subjects are gone through in steps. Fulfilled on the lane,
-     * where the consumer is to be made soon.
+     * Prepares the filter of a consumer, in steps, because there may be many filters and subjects. Completes on the lane,
+     * where the consumer should be created soon.
      *
      * @param filter the consumer's filters; nobody else uses this object
      * @param covered see {@link dev.natsbroker.broker.jetstream.rules.ConsumerConfigRules#coveredFilter}
@@ -173,7 +173,7 @@ public final class StreamOperations {
     }
 
     /**
-     * Purges. Many messages go in steps, while the stream does everything else; what is stored from now on stays.
+     * Purges. Many messages are removed in steps, while the stream keeps working; what is stored from now on stays.
      *
      * @param filter the subjects, empty for all
      * @param sequence everything below goes, 0 for no bound
@@ -260,8 +260,8 @@ public final class StreamOperations {
     }
 
     /**
-     * Fulfilled with {@code value} once the configuration has taken effect: the stream listens to all its subjects, and has no more than it may. Fails with the store if
-     * that does not become durable.
+     * Completes with {@code value} once the configuration has taken effect: the stream has subscribed to its subjects and is within its limits.
+     * Fails if that does not become durable.
      */
     public <T> CompletableFuture<T> whenInForce(T value) {
         return subscriptions
@@ -270,7 +270,7 @@ public final class StreamOperations {
                 .thenCompose(this::whenDurable);
     }
 
-    /** Puts a checked configuration in force; limits are enforced at once, if necessary in steps: see {@link #whenInForce}. */
+    /** Applies a checked configuration; limits are enforced at once, if necessary in steps: see {@link #whenInForce}. */
     public void update(StreamConfig config) {
         onUpdate.accept(config.inForce());
     }

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
-/** What a stream listens to: its subjects, and direct gets if it answers them. Owned by the lane. */
+/** The subscriptions of a stream: its subjects, and direct gets if it answers them. Owned by the lane. */
 final class StreamSubscriptions {
 
     /** What a subscription costs, in the units of {@link dev.natsbroker.broker.jetstream.store.IncrementalTask#step}. */
@@ -33,7 +33,7 @@ final class StreamSubscriptions {
         this.direct = new DirectSubscriptions(context, commits, UnaryOperator.identity());
     }
 
-    /** Does what the configuration says. */
+    /** Subscribes and unsubscribes according to the configuration. */
     void update() {
         StreamConfig config = context.config();
         listenTo(new LinkedHashSet<>(config.subjects()));
@@ -50,7 +50,7 @@ final class StreamSubscriptions {
         direct.answerFor(wantedDirect);
     }
 
-    /** Fulfilled when the stream listens to what was wanted last. */
+    /** Completes when the last update has been applied. */
     CompletableFuture<Void> listening() {
         return listening;
     }
@@ -64,7 +64,7 @@ final class StreamSubscriptions {
         listening = done;
         context.services().work().begin(work -> {
             int left = work;
-            while (left > 0 && listening == done && !changes.isEmpty()) { // else something else is wanted now
+            while (left > 0 && listening == done && !changes.isEmpty()) { // a later update replaces this one
                 change(changes.remove());
                 left -= COST;
             }
@@ -75,7 +75,7 @@ final class StreamSubscriptions {
         });
     }
 
-    /** Begins to listen to a subject, or ends that. */
+    /** Subscribes to a subject, or unsubscribes if it is subscribed. */
     private void change(String subject) {
         Subscription present = subjects.remove(subject);
         if (present == null) {
@@ -86,7 +86,7 @@ final class StreamSubscriptions {
         }
     }
 
-    /** The mirror has come far enough to answer direct gets of its origin. */
+    /** The mirror has caught up, and may answer direct gets of its origin. */
     void answerForOrigin() {
         if (!answersForOrigin) {
             answersForOrigin = true;
@@ -98,7 +98,7 @@ final class StreamSubscriptions {
         return direct.answersFor(name);
     }
 
-    /** Listens to nothing any more. */
+    /** Unsubscribes from everything. */
     void close() {
         listenTo(Set.of());
         direct.answerFor(Set.of());

@@ -116,7 +116,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
     }
 
     /**
-     * The message was refused. The reason may be a change that is not durable yet: then the answer waits for it. "No space" is no such
+     * The message was rejected. The reason may be a change that is not durable yet: then the answer waits for it. "No space" is no such
      * reason, and what waits may wait for space itself.
      */
     public void refused(ApiError error, byte[] reply, int offset, int length) {
@@ -209,7 +209,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
         return memory ? CompletableFuture.completedFuture(value) : queue.future(store.position(), value);
     }
 
-    /** What is answered when the store has failed. */
+    /** The error for requests after the store has failed. */
     public ApiError failure() {
         ApiError known = queue.failure();
         return known == null ? FAILED : known;
@@ -243,7 +243,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
         }
     }
 
-    /** Messages got their place without being published: purges beyond the end, mirrors. */
+    /** The last sequence has advanced without a publisher to answer: by a purge beyond the end, a mirror or a fast batch. */
     public void advanced(long sequence) {
         stored(sequence, PublishAcks.NO_REPLY, 0, 0);
     }
@@ -268,7 +268,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
         }
     }
 
-    /** What the acknowledgement of a counter adds. */
+    /** The further fields in the acknowledgement of a counter. */
     public static String counterFields(@Nullable String total) {
         return ",\"val\":\"" + total + '"';
     }

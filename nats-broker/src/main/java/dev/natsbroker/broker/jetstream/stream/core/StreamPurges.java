@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The purges of a stream. One of many messages goes on in steps, while the stream takes and gives other messages; nothing that is stored after
+ * The purges of a stream. A large one runs in steps, while the stream stores and delivers other messages; nothing that is stored after
  * its beginning belongs to it. Owned by the lane.
  *
  * <p>What others see meanwhile is a stream whose oldest messages have been purged already. Consumers learn of a purge at its end: until then
@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 public final class StreamPurges {
     private static final byte[] EVERYTHING = {'>'};
 
-    /** One purge, fulfilled with the number of messages that have gone. */
+    /** One purge, which completes with the number of removed messages. */
     private final class Running extends CompletableFuture<Long> implements IncrementalTask {
         private final Purge purge;
         /** Below this sequence nothing will be left; 0 if something may. */
@@ -53,7 +53,7 @@ public final class StreamPurges {
         }
     }
 
-    /** To count the messages of so many subjects is a unit of work. */
+    /** Counting the messages of this many subjects is one unit of work. */
     private static final int SUBJECTS_OF_A_UNIT = 64;
 
     private final StreamContext context;
@@ -62,7 +62,7 @@ public final class StreamPurges {
     private final UsageReport usage;
     private final StreamListeners listeners;
     private final List<Running> running = new ArrayList<>();
-    /** Done when all consumers know of the last purge. */
+    /** Completes when all consumers were notified of the last purge. */
     private CompletableFuture<Void> notified = CompletableFuture.completedFuture(null);
 
     public StreamPurges(StreamContext context, StreamCommit commit, UsageReport usage, StreamListeners listeners) {
@@ -75,7 +75,7 @@ public final class StreamPurges {
 
     /**
      * Begins a purge, see {@link dev.natsbroker.broker.jetstream.store.StreamStore#purge}; a short one is done when this returns. The future is
-     * fulfilled on the lane.
+     * completed on the lane.
      */
     public CompletableFuture<Long> begin(byte[] filter, long below, long keep) {
         Running purge = new Running(filter, below, keep);
@@ -123,7 +123,7 @@ public final class StreamPurges {
         return !running.isEmpty();
     }
 
-    /** Everything before this sequence is leaving, or has left: who comes now does not see it any more. */
+    /** Everything before this sequence is being purged, or was purged: a new consumer must skip it. */
     public long emptyBelow() {
         long below = 0;
         for (int i = 0; i < running.size(); i++) {
@@ -132,7 +132,7 @@ public final class StreamPurges {
         return below;
     }
 
-    /** Ends all purges: that of a {@code deleted} stream are needless, others must not stay half done. */
+    /** Ends all purges: those of a {@code deleted} stream are cancelled, others are finished. */
     public void stop(boolean deleted) {
         for (Running purge : List.copyOf(running)) {
             if (deleted) {
