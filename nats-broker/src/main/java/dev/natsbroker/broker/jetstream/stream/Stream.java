@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.jetstream.stream;
 
-import dev.natsbroker.broker.config.JetStreamBatchOptions;
 import dev.natsbroker.broker.jetstream.info.StreamSourceInfo;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
@@ -96,13 +95,7 @@ public final class Stream {
         store.onRemoval(new Removals());
     }
 
-    /** The same with a batch quota of its own, with the default limits. */
-    public Stream(StreamServices services, StreamHost host, StreamConfig config, Instant created, StreamStore store) {
-        this(services, host, config, created, store, new BatchQuota(JetStreamBatchOptions.defaults()));
-    }
-
-    // Expiry and schedules are effects of a message and produce messages, so they are built before the ingest that they
-    // call.
+    // Expiry and schedules are effects of a message and also produce messages, so they are built before the ingest.
 
     private void replaceByMarker(long expired, IncomingMessage marker) {
         ingest.replaceByMarker(expired, marker);

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.api;
 
+import dev.natsbroker.broker.config.JetStreamBatchOptions;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamStores;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
@@ -8,6 +9,7 @@ import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.DurableState;
 import dev.natsbroker.broker.jetstream.store.memory.MemoryStreamStore;
 import dev.natsbroker.broker.jetstream.stream.Stream;
+import dev.natsbroker.broker.jetstream.stream.batch.BatchQuota;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import java.time.Instant;
@@ -31,7 +33,12 @@ final class MemoryStores implements StreamStores {
         StreamServices services = lanes.get(next++ % lanes.size());
         return services.lane()
                 .ask(() -> new Stream(
-                        services, hosts.apply(services, account), config, created, new MemoryStreamStore(next)));
+                        services,
+                        hosts.apply(services, account),
+                        config,
+                        created,
+                        new MemoryStreamStore(next),
+                        new BatchQuota(JetStreamBatchOptions.defaults())));
     }
 
     @Override

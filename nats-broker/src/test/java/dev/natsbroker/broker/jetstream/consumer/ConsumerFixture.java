@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
+import dev.natsbroker.broker.config.JetStreamBatchOptions;
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfigBuilder;
@@ -14,6 +15,7 @@ import dev.natsbroker.broker.jetstream.stream.LaneFixture;
 import dev.natsbroker.broker.jetstream.stream.LaneFixture.Inbox;
 import dev.natsbroker.broker.jetstream.stream.LaneFixture.Received;
 import dev.natsbroker.broker.jetstream.stream.Stream;
+import dev.natsbroker.broker.jetstream.stream.batch.BatchQuota;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -91,7 +93,12 @@ final class ConsumerFixture implements AutoCloseable {
                 .build();
         stream = lane.ask(() -> {
             Stream made = new Stream(
-                    lane.streamLane(), lane.host(), config, lane.clock().now(), new MemoryStreamStore(1));
+                    lane.streamLane(),
+                    lane.host(),
+                    config,
+                    lane.clock().now(),
+                    new MemoryStreamStore(1),
+                    new BatchQuota(JetStreamBatchOptions.defaults()));
             made.start();
             return made;
         });

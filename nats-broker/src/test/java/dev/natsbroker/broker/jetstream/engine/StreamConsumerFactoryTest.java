@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.config.JetStreamBatchOptions;
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.StorageType;
@@ -11,6 +12,7 @@ import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.memory.MemoryStreamStore;
 import dev.natsbroker.broker.jetstream.stream.LaneFixture;
 import dev.natsbroker.broker.jetstream.stream.Stream;
+import dev.natsbroker.broker.jetstream.stream.batch.BatchQuota;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -64,7 +66,12 @@ class StreamConsumerFactoryTest {
 
         lane.run(() -> {
             Stream stream = new Stream(
-                    lane.streamLane(), lane.host(), config, lane.clock().now(), recordingStore());
+                    lane.streamLane(),
+                    lane.host(),
+                    config,
+                    lane.clock().now(),
+                    recordingStore(),
+                    new BatchQuota(JetStreamBatchOptions.defaults()));
             new StreamConsumerFactory(stores(), null)
                     .create(stream, consumer, "C", lane.clock().now(), () -> {});
         });

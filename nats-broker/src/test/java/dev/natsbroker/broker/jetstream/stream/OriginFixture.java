@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream;
 
+import dev.natsbroker.broker.config.JetStreamBatchOptions;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigBuilder;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
@@ -8,6 +9,7 @@ import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.memory.MemoryStreamStore;
 import dev.natsbroker.broker.jetstream.stream.LaneFixture.Inbox;
 import dev.natsbroker.broker.jetstream.stream.LaneFixture.Received;
+import dev.natsbroker.broker.jetstream.stream.batch.BatchQuota;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -40,7 +42,12 @@ public final class OriginFixture implements AutoCloseable {
     private Stream start(StreamConfig config) {
         return lane.ask(() -> {
             Stream made = new Stream(
-                    lane.streamLane(), lane.host(), config, lane.clock().now(), onDevice());
+                    lane.streamLane(),
+                    lane.host(),
+                    config,
+                    lane.clock().now(),
+                    onDevice(),
+                    new BatchQuota(JetStreamBatchOptions.defaults()));
             made.start();
             return made;
         });
