@@ -62,7 +62,7 @@ public final class StoreExports {
         if (loaded == null || store == null || !loaded.canAnswer(order.source, order.position) || !store.isComplete()) {
             return Retries.unavailable();
         }
-        StoreExport export = store.inventoryCheck().export();
+        StoreExport export = store.export();
         if (export.awaitsErasure(isCheckpointing)) {
             replica.requestCheckpoint();
             return Retries.unavailable();

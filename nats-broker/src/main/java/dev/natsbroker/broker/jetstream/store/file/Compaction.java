@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Compaction {
     final Segment segment;
-    private final StreamCore core;
+    private final StoreContext context;
     private final Deletions deleted;
     private final int generation;
     private final int written;
@@ -39,8 +39,8 @@ final class Compaction {
     /** Whether there was any damage: nothing is rewritten then, so that nothing unread is thrown away. */
     boolean isDamaged;
 
-    Compaction(StreamCore core, Segment segment, long number, NavigableMap<Long, Long> older) {
-        this.core = core;
+    Compaction(StoreContext context, Segment segment, long number, NavigableMap<Long, Long> older) {
+        this.context = context;
         this.segment = segment;
         this.deleted = segment.deleted.copy();
         this.generation = segment.generation + 1;
@@ -65,18 +65,18 @@ final class Compaction {
     /** Writes the new generation's files. Trouble is noted: the old generation still serves. */
     void run() {
         try {
-            rewrite(core.context.disk());
+            rewrite(context.disk());
         } catch (DiskFullException | OutOfMemoryError e) {
             result = null; // another checkpoint will try again
             nothingLeft = false;
         } catch (IOException e) {
             result = null;
-            problem = "Could not rewrite " + core.files.segment(segment.first, segment.generation) + ": " + e;
+            problem = "Could not rewrite " + context.files().segment(segment.first, segment.generation) + ": " + e;
         }
     }
 
     private void rewrite(Disk disk) throws IOException {
-        SegmentScan scan = SegmentScan.read(disk, core.files.segment(segment.first, generation - 1), written);
+        SegmentScan scan = SegmentScan.read(disk, context.files().segment(segment.first, generation - 1), written);
         Writer writer = new Writer(new byte[scan.length() + SegmentHeader.SIZE]);
         scan.forEach(writer, true);
         if (writer.sawDamage || scan.length() < written) {
@@ -87,10 +87,12 @@ final class Compaction {
         if (!nothingLeft) {
             SegmentContents contents = writer.contents();
             byte[] file = java.util.Arrays.copyOf(writer.output, writer.length);
-            FileFrame.replace(disk, core.files.segment(segment.first, generation), file);
+            FileFrame.replace(disk, context.files().segment(segment.first, generation), file);
             FileFrame.replace(
-                    disk, core.files.index(segment.first, generation), IndexFile.encode(core.asset, contents));
-            disk.syncDirectory(core.files.messages());
+                    disk,
+                    context.files().index(segment.first, generation),
+                    IndexFile.encode(context.asset(), contents));
+            disk.syncDirectory(context.files().messages());
             result = contents;
         }
     }
@@ -104,7 +106,7 @@ final class Compaction {
 
         Writer(byte[] output) {
             this.output = output;
-            new SegmentHeader(core.asset, segment.first, generation, number).put(output, 0);
+            new SegmentHeader(context.asset(), segment.first, generation, number).put(output, 0);
         }
 
         @Override

@@ -17,19 +17,19 @@ import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** The consumers of a stream as far as they are kept. Owned by the stream's lane. */
+/** The stored consumers of a stream. Owned by the stream's lane. */
 final class Consumers {
     /** One consumer; also what its owner logs to. */
     final class Entry implements ConsumerStore {
-        final int id;
-        final String name;
-        final DurableState state;
-        byte[] meta;
-        long position;
-        boolean dirty = true;
-        boolean deleted;
+        private final int id;
+        private final String name;
+        private final DurableState state;
+        private byte[] meta;
+        private long position;
+        private boolean dirty = true;
+        private boolean deleted;
 
-        Entry(int id, String name, byte[] meta, DurableState state) {
+        private Entry(int id, String name, byte[] meta, DurableState state) {
             this.id = id;
             this.name = name;
             this.meta = meta;
@@ -65,39 +65,68 @@ final class Consumers {
 
         @Override
         public boolean hasFailed() {
-            return core.writer.hasFailed() || core.context.log().hasFailed();
+            return health.rejectsChanges();
+        }
+
+        int id() {
+            return id;
+        }
+
+        /** Its file for a checkpoint at this log position. */
+        ConsumerFile checkpoint(long covered) {
+            return new ConsumerFile(id, covered, name, meta, state.snapshot());
+        }
+
+        /** Its file for another store. */
+        ConsumerFile transfer() {
+            return new ConsumerFile(id, 0, name, meta, state.transferSnapshot());
         }
 
         private void ensureChangeable() {
-            core.writer.ensureAlive();
+            health.ensureAlive();
             if (deleted) {
                 throw new IllegalStateException("Consumer " + name + " was deleted");
             }
         }
     }
 
-    private final StreamCore core;
+    private final StoreContext context;
+    private final StoreHealth health;
     private final JournalEntries entries;
+    private final StoreProgress progress;
+    private final DamageLog damage;
+    private final MissingData missing;
     private final ConsumerStates states;
     private final Map<Integer, Entry> byId = new LinkedHashMap<>();
     private final TreeSet<String> deletedNames = new TreeSet<>();
     private int nextId = 1;
 
-    Consumers(StreamCore core, JournalEntries entries, ConsumerStates states) {
-        this.core = core;
+    Consumers(
+            StoreContext context,
+            StoreHealth health,
+            JournalEntries entries,
+            StoreProgress progress,
+            DamageLog damage,
+            MissingData missing,
+            ConsumerStates states) {
+        this.context = context;
+        this.health = health;
         this.entries = entries;
+        this.progress = progress;
+        this.damage = damage;
+        this.missing = missing;
         this.states = states;
     }
 
     ConsumerStore create(String name, byte[] meta, DurableState state) {
-        core.writer.ensureAlive();
+        health.ensureAlive();
         if (find(name) != null) {
             throw new IllegalArgumentException("There is a consumer " + name + " already");
         }
         Entry entry = new Entry(nextId, name, meta.clone(), state);
         entry.position = entries.consumerCreate(entry.id, name, meta, state.snapshot());
         add(entry);
-        core.dirty = true;
+        progress.markDirty();
         return entry;
     }
 
@@ -118,7 +147,7 @@ final class Consumers {
     private void changed(Entry entry, long position) {
         entry.position = position;
         entry.dirty = true;
-        core.dirty = true;
+        progress.markDirty();
     }
 
     private void remove(Entry entry) {
@@ -144,7 +173,7 @@ final class Consumers {
         for (Integer id : ids) {
             Entry entry = byId.get(id);
             if (entry == null || entry.dirty) {
-                core.missing.add(RepairPart.CONSUMERS, id, id);
+                missing.add(RepairPart.CONSUMERS, id, id);
             }
         }
     }
@@ -223,7 +252,7 @@ final class Consumers {
     void load(FoundFiles found) throws IOException {
         Set<Path> states = new TreeSet<>();
         for (Path path : found.consumers()) {
-            Path state = StreamFiles.isConsumer(path) ? path : core.files.consumerOfCopy(path);
+            Path state = StreamFiles.isConsumer(path) ? path : context.files().consumerOfCopy(path);
             if (state != null) {
                 states.add(state);
             }
@@ -237,14 +266,14 @@ final class Consumers {
     }
 
     private void loadCopy(Path state, String problem) throws IOException {
-        Disk disk = core.context.disk();
-        Path copy = core.files.consumerCopy(state);
+        Disk disk = context.disk();
+        Path copy = context.files().consumerCopy(state);
         boolean wasThere = disk.exists(state);
         FileFrame.putAside(disk, state);
         if (disk.exists(copy) && load(copy, true) == null) {
-            core.damage.mended("A consumer is read from " + copy + ": " + problem);
+            damage.mended("A consumer is read from " + copy + ": " + problem);
         } else if (wasThere) {
-            core.damage.report(
+            damage.report(
                     "A consumer is lost, its file is kept under the ending .damaged: " + problem + " (" + state + ")");
         } else {
             disk.delete(copy); // the power was cut before the consumer's first checkpoint was there
@@ -254,8 +283,10 @@ final class Consumers {
     /** Returns why it cannot be read, or null. */
     private @Nullable String load(Path path, boolean isCopy) {
         try {
-            restore(ConsumerFile.read(core.context.disk(), path, core.asset)).dirty = isCopy;
-            core.dirty |= isCopy;
+            restore(ConsumerFile.read(context.disk(), path, context.asset())).dirty = isCopy;
+            if (isCopy) {
+                progress.markDirty();
+            }
             return null;
         } catch (IOException | IllegalArgumentException | UnreadableStoreException e) {
             return String.valueOf(e.getMessage());
@@ -269,21 +300,21 @@ final class Consumers {
         if (type == JournalEntries.CONSUMER_CREATE) {
             nextId(id + 1);
             if (entry == null) {
-                core.missing.remove(RepairPart.CONSUMERS, id, id);
+                missing.remove(RepairPart.CONSUMERS, id, id);
                 replayCreate(id, bytes, offset, length, position);
             }
-        } else if (entry != null && position > entry.position && !core.missing.lacks(RepairPart.CONSUMERS, id)) {
+        } else if (entry != null && position > entry.position && !missing.lacks(RepairPart.CONSUMERS, id)) {
             entry.position = position;
             entry.dirty = true;
-            core.dirty = true;
+            progress.markDirty();
             try {
                 replayChange(entry, type, bytes, offset + 4, length - 4);
             } catch (IllegalArgumentException e) {
-                core.damage.report(
+                damage.report(
                         "Consumer " + entry.name + " cannot follow its journal at " + position + ": " + e.getMessage());
-                if (core.context.log().hasReplicas()) {
-                    core.missing.add(RepairPart.CONSUMERS, id, id);
-                    core.context.log().assetDamaged(core.asset, false);
+                if (context.hasReplicas()) {
+                    missing.add(RepairPart.CONSUMERS, id, id);
+                    context.log().assetDamaged(context.asset(), false);
                 }
             }
         }
@@ -309,7 +340,7 @@ final class Consumers {
         Entry entry = new Entry(id, name, meta, state);
         entry.position = position;
         add(entry);
-        core.dirty = true;
+        progress.markDirty();
     }
 
     private void replayChange(Entry entry, byte type, byte[] bytes, int offset, int length) {

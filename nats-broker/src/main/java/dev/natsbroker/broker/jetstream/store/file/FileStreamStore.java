@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
+import dev.natsbroker.broker.jetstream.journal.JournaledAsset.CheckpointWork;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.DedupeTable;
 import dev.natsbroker.broker.jetstream.store.DurableState;
@@ -12,7 +13,6 @@ import dev.natsbroker.broker.jetstream.store.StoreDamage;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
-import dev.natsbroker.broker.jetstream.store.SubjectTable;
 import dev.natsbroker.broker.jetstream.store.SubjectTotals;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,47 +20,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream in files: segments of records, an index that is loaded by segment, and the consumers' snapshots. Owned by the stream's lane.
+ * A stream in files: segments of records, an index that is loaded by segment, and the consumers' snapshots. Delegates to the parts that
+ * {@link StoreParts} wires. Owned by the stream's lane.
  *
- * <p>Each change goes into the journal first and is durable when the journal is; the files follow without a sync and are forced by the
- * journal's checkpoints. Opened after a crash, the store stands at its last checkpoint and takes the rest from {@link #replay}.
+ * <p>Each change is appended to the journal first and is durable when the journal is; the files are written without a sync, and synced by the
+ * journal's checkpoints. After a crash the store opens at its last checkpoint and gets the rest from {@link #replay}.
  *
- * <p>Errors: {@link dev.natsbroker.broker.jetstream.store.StoreFullException} if an append has no space (nothing was logged then);
- * {@link StoreFailedException} from every change after a write or a sync has failed for another reason; damaged records are left out
- * and reported by {@link #damage}. The format: docs/store-format.md.
+ * <p>Errors: {@link dev.natsbroker.broker.jetstream.store.StoreFullException} if there is no space for an append (nothing is logged then);
+ * {@link StoreFailedException} from every change after a write or a sync has failed for another reason. Damaged records are skipped and
+ * reported by {@link #damage}. The format is in docs/store-format.md.
  */
 public final class FileStreamStore implements StreamStore, JournaledAsset {
-    private final StreamCore core;
-    private final JournalEntries entries;
-    private final SubjectSearch search;
-    private final MessageRemoval removal;
-    private final LoggedChanges logged;
-    private final MessageReading reading;
-    private final Consumers consumers;
-    private final StreamExtras extras;
-    private final CheckpointCapture checkpoints;
-    private final StreamReplay replay;
-
-    private final StreamDescription description;
     private final StoreParts parts;
     private boolean used;
 
-    private FileStreamStore(
-            FileStoreContext context, StreamFiles files, StreamDescription description, ConsumerStates states) {
-        this.core = new StreamCore(context, files, description.get().asset());
-        this.description = description;
-        core.position = description.get().position();
-        this.entries = new JournalEntries(context.log(), core.asset);
-        this.search = new SubjectSearch(core);
-        this.removal = new MessageRemoval(core, search);
-        MessageChanges changes = new MessageChanges(core, search, removal);
-        this.logged = new LoggedChanges(core, entries, search, changes, removal);
-        this.reading = new MessageReading(core, removal);
-        this.consumers = new Consumers(core, entries, states);
-        this.extras = new StreamExtras(core, entries);
-        this.checkpoints = new CheckpointCapture(core, description, consumers, removal, extras);
-        this.replay = new StreamReplay(core, changes, extras, consumers, this::describe);
-        this.parts = new StoreParts(description, extras, consumers, reading, changes, removal, replay, checkpoints);
+    private FileStreamStore(StoreParts parts) {
+        this.parts = parts;
     }
 
     /**
@@ -79,10 +54,9 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
         StreamFiles files = new StreamFiles(directory);
         StreamDescription description = new StreamDescription(files, file, null, false);
         description.copy(context.disk());
-        FileStreamStore store = new FileStreamStore(context, files, description, ConsumerStates.USUAL);
-        store.replay.checkpointPosition = file.position();
-        store.core.checkpointPosition = file.position();
-        return store;
+        StoreParts parts = new StoreParts(context, files, description, ConsumerStates.USUAL, true);
+        parts.replay.startAt(file.position());
+        return new FileStreamStore(parts);
     }
 
     /**
@@ -96,61 +70,58 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
     public static FileStreamStore open(
             FileStoreContext context, Path directory, ConsumerStates states, boolean journalIsWhole)
             throws IOException {
-        FileStreamStore store = describedIn(context, directory, states);
-        new StoreLoading(store.core, store.parts).loadAlone(journalIsWhole);
-        return store;
+        StoreParts parts = StoreParts.describedIn(context, directory, states, journalIsWhole);
+        parts.loading().loadAlone();
+        if (!parts.missing.isEmpty()) {
+            parts.repair().giveUp();
+        }
+        return new FileStreamStore(parts);
     }
 
     /** The same for the replica of a stream, whose log is whole; see {@link StoreLoading#loadReplica}. */
     public static FileStreamStore openReplica(
             FileStoreContext context, Path directory, @Nullable Inventory expected, @Nullable Inventory target)
             throws IOException {
-        FileStreamStore store = describedIn(context, directory, ConsumerStates.USUAL);
-        new StoreLoading(store.core, store.parts).loadReplica(expected, target);
-        return store;
-    }
-
-    private static FileStreamStore describedIn(FileStoreContext context, Path directory, ConsumerStates states)
-            throws IOException {
-        StreamFiles files = new StreamFiles(directory);
-        return new FileStreamStore(context, files, StreamDescription.read(context.disk(), files), states);
+        StoreParts parts = StoreParts.describedIn(context, directory, ConsumerStates.USUAL, true);
+        parts.loading().loadReplica(expected, target);
+        return new FileStreamStore(parts);
     }
 
     // --- state and messages
 
     @Override
     public long messages() {
-        return core.messages;
+        return parts.totals.messages();
     }
 
     @Override
     public long bytes() {
-        return core.bytes;
+        return parts.totals.bytes();
     }
 
     @Override
     public long firstSequence() {
-        return core.first;
+        return parts.totals.first();
     }
 
     @Override
     public long lastSequence() {
-        return core.last;
+        return parts.totals.last();
     }
 
     @Override
     public long firstTimeNanos() {
-        return reading.firstTimeNanos();
+        return parts.reading.firstTimeNanos();
     }
 
     @Override
     public long lastTimeNanos() {
-        return core.lastTime;
+        return parts.totals.lastTime();
     }
 
     @Override
     public long subjectCount() {
-        return core.table.size();
+        return parts.table.size();
     }
 
     @Override
@@ -162,161 +133,155 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
 
     @Override
     public void beginGroup() {
-        logged.beginGroup();
+        parts.logged.beginGroup();
     }
 
     @Override
     public void endGroup() {
-        logged.endGroup();
+        parts.logged.endGroup();
     }
 
     @Override
     public void append(NewMessage message) {
         used = true;
-        logged.append(message);
+        parts.logged.append(message);
     }
 
     @Override
     public void skipTo(long sequence, long timeNanos) {
-        logged.skipTo(sequence, timeNanos);
+        parts.logged.skipTo(sequence, timeNanos);
     }
 
     @Override
     public boolean remove(long sequence, boolean erase) {
-        return logged.remove(sequence, erase);
+        return parts.logged.remove(sequence, erase);
     }
 
     @Override
     public Purge beginPurge(byte[] filter, long belowSequence, long keep) {
-        return logged.beginPurge(filter, belowSequence, keep);
+        return parts.purges.begin(filter, belowSequence, keep);
     }
 
     // --- reading
 
     @Override
     public boolean has(long sequence) {
-        return core.segments.live(sequence) != null;
+        return parts.segments.live(sequence) != null;
     }
 
     @Override
     public boolean read(long sequence, StoredMessage into) {
         used = true;
-        return reading.read(sequence, into);
+        return parts.reading.read(sequence, into);
     }
 
     @Override
     public boolean readSubject(long sequence, StoredMessage into) {
         used = true;
-        return reading.readSubject(sequence, into);
+        return parts.reading.readSubject(sequence, into);
     }
 
     @Override
     public long nextMatching(SubjectFilter filter, long fromSequence) {
         used = true;
-        return search.next(filter, fromSequence);
+        return parts.search.next(filter, fromSequence);
     }
 
     @Override
     public long lastMatching(SubjectFilter filter, long upToSequence) {
-        return search.previous(filter, upToSequence);
+        return parts.search.previous(filter, upToSequence);
     }
 
     @Override
     public long countMatching(SubjectFilter filter, long fromSequence) {
-        return search.count(filter, fromSequence);
+        return parts.search.count(filter, fromSequence);
     }
 
     @Override
     public long firstOf(byte[] subject, int offset, int length) {
-        int id = core.table.find(subject, offset, length);
-        return id == SubjectTable.NONE ? 0 : search.firstOf(id);
+        return parts.search.firstOf(subject, offset, length);
     }
 
     @Override
     public long lastOf(byte[] subject, int offset, int length) {
-        int id = core.table.find(subject, offset, length);
-        return id == SubjectTable.NONE ? 0 : core.table.last(id);
+        return parts.search.lastOf(subject, offset, length);
     }
 
     @Override
     public long countOf(byte[] subject, int offset, int length) {
-        int id = core.table.find(subject, offset, length);
-        return id == SubjectTable.NONE ? 0 : core.table.count(id);
+        return parts.search.countOf(subject, offset, length);
     }
 
     @Override
     public void subjects(SubjectFilter filter, SubjectTotals totals) {
-        core.table.forEach(
-                filter,
-                (subject, offset, length, count, first, last) -> totals.subject(
-                        subject, offset, length, count, count == 1 ? last : firstOf(subject, offset, length), last));
+        parts.search.subjects(filter, totals);
     }
 
     @Override
     public int subjects(SubjectFilter filter, int from, int work, SubjectTotals totals) {
-        return core.table.forEach(filter, from, work, totals);
+        return parts.table.forEach(filter, from, work, totals);
     }
 
     @Override
     public int prepare(SubjectFilter filter, int work) {
-        return core.table.prepare(filter, work);
+        return parts.table.prepare(filter, work);
     }
 
     @Override
     public long firstAtOrAfter(long timeNanos) {
-        return reading.firstAtOrAfter(timeNanos);
+        return parts.reading.firstAtOrAfter(timeNanos);
     }
 
     @Override
     public long deleted(long from, int work, RangeVisitor visitor) {
-        return core.deleted(from, work, visitor);
+        return parts.totals.deleted(from, work, visitor);
     }
 
     @Override
     public long assetId() {
-        return core.asset;
+        return parts.context.asset();
     }
 
     @Override
     public void secure() throws IOException {
-        core.files.sync(core.context.disk());
+        parts.context.files().sync(parts.context.disk());
     }
 
     @Override
     public void logAll() {
-        if (!core.deleted && !core.writer.hasFailed()) {
-            consumers.logAll();
+        if (!parts.health.isDeleted() && !parts.health.hasFailed()) {
+            parts.consumers.logAll();
         }
     }
 
     @Override
     public boolean isDirty() {
-        return core.dirty && !core.deleted;
+        return parts.progress.isDirty() && !parts.health.isDeleted();
     }
 
     @Override
     public boolean freesSpace() {
-        return checkpoints.wouldFreeSpace();
+        return parts.segmentCapture.wouldFreeSpace();
     }
 
     @Override
     public CheckpointWork checkpoint(long journalPosition) {
-        return checkpoints.begin(journalPosition);
+        return parts.checkpoints.begin(journalPosition);
     }
 
     @Override
     public void replay(byte type, byte[] bytes, int offset, int length, long entryPosition) {
-        replay.take(type, bytes, offset, length, entryPosition);
+        parts.replay.take(type, bytes, offset, length, entryPosition);
     }
 
     @Override
     public boolean salvage(byte type, byte[] bytes, int offset, int length, long entryPosition, boolean isMissing) {
-        return replay.salvage(type, bytes, offset, length, entryPosition, isMissing);
+        return parts.replay.salvage(type, bytes, offset, length, entryPosition, isMissing);
     }
 
     @Override
     public void endSalvage(long lost, long unknown) {
-        replay.endSalvage(lost, unknown);
+        parts.replay.endSalvage(lost, unknown);
     }
 
     /**
@@ -327,171 +292,161 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
      * @param isMirror whether the sequences are those of another stream
      */
     public void endReplay(boolean lacksItsEnd, long unknownBytes, boolean isMirror) {
-        checkpoints.forget(replay.end(lacksItsEnd, unknownBytes, isMirror));
+        parts.segmentCapture.forget(parts.replay.end(lacksItsEnd, unknownBytes, isMirror));
     }
 
     // --- the stream's description and its consumers
 
     /** The stream's name. */
     public String name() {
-        return description.get().name();
+        return parts.description.get().name();
     }
 
     /** The configuration, as it was given. */
     public byte[] meta() {
-        return description.get().meta().clone();
+        return parts.description.get().meta().clone();
     }
 
     /** Replaces the configuration. */
     public void updateMeta(byte[] meta) {
-        core.writer.ensureAlive();
-        core.position = entries.streamUpdate(meta);
-        describe(meta.clone(), core.position);
-    }
-
-    private void describe(byte[] meta, long position) {
-        core.dirty |= description.update(meta, position);
+        parts.health.ensureAlive();
+        parts.entries.streamUpdate(meta);
+        if (parts.description.update(meta.clone(), parts.progress.position())) {
+            parts.progress.markDirty();
+        }
     }
 
     /** Adds a consumer, whose state is kept as {@code state} gives it. */
     public ConsumerStore createConsumer(String name, byte[] meta, DurableState state) {
-        return consumers.create(name, meta, state);
+        return parts.consumers.create(name, meta, state);
     }
 
     /** The consumers that were found when the stream was opened and replayed. */
     public List<RecoveredConsumer> recoveredConsumers() {
-        return consumers.recovered();
+        return parts.consumers.recovered();
     }
 
     /** Finds out whether files have gone missing. */
     public InventoryCheck inventoryCheck() {
-        return new InventoryCheck(core, parts);
+        return parts.inventoryCheck();
     }
 
-    /** Exchanges what is missing with other replicas. */
+    /** Copies the store for another log. */
+    public StoreExport export() {
+        return parts.export();
+    }
+
+    /** Repairs this replica from others, and answers their requests. */
     public StoreRepair repair() {
-        return new StoreRepair(core, parts);
+        return parts.repair();
     }
 
     @Override
     public boolean isComplete() {
-        return core.missing.isEmpty();
+        return parts.missing.isEmpty();
     }
 
     /** Shares {@code cache} with the other streams of the lane, on which this is called. */
     public void cache(ReadCache cache) {
-        core.reader.cache(cache);
+        parts.reader.cache(cache);
     }
 
-    /** Counts what is not written yet among that of the other streams of the lane, on which this is called. */
+    /** Counts the unwritten bytes towards the limit of the lane, on which this is called. */
     public void share(UnwrittenTails tails) {
-        core.writer.share(tails);
+        parts.writer.share(tails);
     }
 
     /** Whether new payloads are compressed; stored ones stay as they are. */
     public void compress(boolean enabled) {
-        core.compression.enabled(enabled);
+        parts.compression.enabled(enabled);
     }
 
-    /**
-     * Releases memory, and writes what is gathered, if nobody has used the store since the last call. To be called every few
-     * seconds.
-     */
+    /** Flushes and releases memory if the store was not used since the last call. To be called every few seconds. */
     public void tick() {
         if (used) {
             used = false;
         } else {
-            core.idle();
+            parts.lifecycle.idle();
         }
     }
 
     @Override
     public DedupeTable ids() {
-        return extras.ids.table;
+        return parts.extras.ids().table();
     }
 
     @Override
     public boolean hasAllIds() {
-        return extras.ids.isComplete();
+        return parts.extras.ids().isComplete();
     }
 
     @Override
     public void logId(byte[] id, int offset, int length, long sequence, long dateNanos) {
-        extras.logId(id, offset, length, sequence, dateNanos);
+        parts.extras.logId(id, offset, length, sequence, dateNanos);
     }
 
     @Override
     public void note(byte[] bytes) {
-        extras.note(bytes);
+        parts.extras.note(bytes);
     }
 
     @Override
     public byte[] note() {
-        return extras.note();
+        return parts.extras.note();
     }
 
     @Override
     public void onRemoval(RemovalListener listener) {
-        removal.listener(listener);
+        parts.removal.listener(listener);
     }
 
     @Override
     public long position() {
-        return core.position;
+        return parts.progress.position();
     }
 
     /** No position in the files is higher, be it that of a consumer. */
     public long highestPosition() {
-        return Math.max(
-                Math.max(core.position, replay.checkpointPosition),
-                Math.max(description.get().position(), consumers.highestPosition()));
+        return parts.replay.highestPosition();
     }
 
     @Override
     public @Nullable StoreDamage damage() {
-        return core.damage.get();
+        return parts.damage.get();
     }
 
     /** What was found damaged since this was asked last, for the log. */
     public List<String> newDamage() {
-        return core.damage.news();
+        return parts.damage.news();
     }
 
     /** What was found damaged since this was asked last, but is known from another place. */
     public List<String> newlyMended() {
-        return core.damage.newlyMended();
+        return parts.damage.newlyMended();
     }
 
     @Override
     public boolean isFull() {
-        return core.writer.isFull() || core.context.log().isFull();
+        return parts.writer.isFull() || parts.context.log().isFull();
     }
 
     @Override
     public boolean hasFailed() {
-        return core.writer.hasFailed() || core.context.log().hasFailed();
+        return parts.health.rejectsChanges();
     }
 
     @Override
     public void beginDelete() {
-        entries.silence();
+        parts.entries.silence();
     }
 
     @Override
     public void delete() {
-        if (core.deleted) {
-            return;
-        }
-        core.deleted = true;
-        core.segments.forgetAll();
-        core.writer.fail(new IOException("The stream was deleted")); // its files may soon be another one's
-        core.writer.writeShared();
-        StreamDirectories.trash(core.context, core.files, core.asset);
+        parts.lifecycle.delete();
     }
 
     @Override
     public void close() {
-        core.idle();
-        core.segments.close();
+        parts.lifecycle.close();
     }
 }

@@ -7,20 +7,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches the log for a store that lacks something. Deletions make less of it missing. While an answer of another replica is on its way, the entries
- * that concern it are held, to be applied once more after it. Owned by the stream's lane.
+ * Watches the log for an incomplete store. Deletions reduce what is missing. While a repair request is pending, the entries that concern it are
+ * held, to be applied again after the answer. Owned by the stream's lane.
  */
 final class HeldEntries {
     private record Entry(byte type, byte[] bytes, long position) {}
 
     private static final int PURGE_FILTER_AT = 16;
 
-    private final StreamCore core;
+    private final StoreProgress progress;
+    private final MissingData missing;
     private final List<Entry> held = new ArrayList<>();
     private @Nullable RepairPart awaited;
 
-    HeldEntries(StreamCore core) {
-        this.core = core;
+    HeldEntries(StoreProgress progress, MissingData missing) {
+        this.progress = progress;
+        this.missing = missing;
     }
 
     /** Holds what concerns a part from now on; null for nothing. */
@@ -31,14 +33,22 @@ final class HeldEntries {
 
     /** Takes an entry before it is applied. */
     void observe(byte type, byte[] bytes, int offset, int length, long position) {
-        core.dirty = true;
+        if (!missing.isEmpty()) {
+            observeIncomplete(type, bytes, offset, length, position);
+        }
+    }
+
+    private void observeIncomplete(byte type, byte[] bytes, int offset, int length, long position) {
+        progress.markDirty();
         if (type == JournalEntries.REMOVE) {
-            core.missing.erases |= bytes[offset + Long.BYTES] != 0;
-            core.missing.remove(RepairPart.MESSAGES, Bytes.getLong(bytes, offset), Bytes.getLong(bytes, offset));
+            if (bytes[offset + Long.BYTES] != 0) {
+                missing.markErases();
+            }
+            missing.remove(RepairPart.MESSAGES, Bytes.getLong(bytes, offset), Bytes.getLong(bytes, offset));
         } else if (type == JournalEntries.CONSUMER_DELETE) {
-            core.missing.remove(RepairPart.CONSUMERS, Bytes.getInt(bytes, offset), Bytes.getInt(bytes, offset));
+            missing.remove(RepairPart.CONSUMERS, Bytes.getInt(bytes, offset), Bytes.getInt(bytes, offset));
         } else if (type == JournalEntries.PURGE && purgesAll(bytes, offset, length)) {
-            core.missing.remove(RepairPart.MESSAGES, 1, Bytes.getLong(bytes, offset) - 1);
+            missing.remove(RepairPart.MESSAGES, 1, Bytes.getLong(bytes, offset) - 1);
         } else if (awaited != null && awaited == partOf(type)) {
             int end = type == JournalEntries.APPEND ? RecordCodec.payloadAt(bytes, offset) : offset + length;
             held.add(new Entry(type, Arrays.copyOfRange(bytes, offset, end), position));

@@ -48,7 +48,8 @@ final class IdFiles {
     }
 
     /** The seed is random, so that nobody can choose ids that collide; nothing that is stored depends on it. */
-    final DedupeTable table = new DedupeTable(ThreadLocalRandom.current().nextLong());
+    private final DedupeTable table =
+            new DedupeTable(ThreadLocalRandom.current().nextLong());
 
     private final StreamFiles files;
     private final long asset;
@@ -65,6 +66,10 @@ final class IdFiles {
         this.files = files;
         this.asset = asset;
         this.damage = damage;
+    }
+
+    DedupeTable table() {
+        return table;
     }
 
     List<String> fileNames() {

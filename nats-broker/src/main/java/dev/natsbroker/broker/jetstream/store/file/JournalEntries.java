@@ -41,12 +41,14 @@ final class JournalEntries {
 
     private final CommandLog log;
     private final long asset;
+    private final StoreProgress progress;
     private byte[] scratch = new byte[64];
     private boolean silent;
 
-    JournalEntries(CommandLog log, long asset) {
-        this.log = log;
-        this.asset = asset;
+    JournalEntries(StoreContext context, StoreProgress progress) {
+        this.log = context.log();
+        this.asset = context.asset();
+        this.progress = progress;
     }
 
     /** Nothing is logged any more: the stream is being deleted, and a crash before that is done must leave it as it was. */
@@ -58,52 +60,57 @@ final class JournalEntries {
         return silent ? log.position() : log.append(asset, type, bytes, offset, length);
     }
 
-    long append(byte[] record, int at, int length) {
-        return append(APPEND, record, at, length);
+    /** Consumers have positions of their own; all other entries advance that of the stream. */
+    private void ofStream(byte type, byte[] bytes, int offset, int length) {
+        progress.advanceTo(append(type, bytes, offset, length));
     }
 
-    long skip(long sequence, long time) {
+    void append(byte[] record, int at, int length) {
+        ofStream(APPEND, record, at, length);
+    }
+
+    void skip(long sequence, long time) {
         Bytes.putLong(scratch, 0, sequence);
         Bytes.putLong(scratch, 8, time);
-        return append(SKIP, scratch, 0, 16);
+        ofStream(SKIP, scratch, 0, 16);
     }
 
-    long remove(long sequence, boolean erase) {
+    void remove(long sequence, boolean erase) {
         Bytes.putLong(scratch, 0, sequence);
         scratch[8] = (byte) (erase ? 1 : 0);
-        return append(REMOVE, scratch, 0, 9);
+        ofStream(REMOVE, scratch, 0, 9);
     }
 
-    long purge(long below, long lastSequence, byte[] filter) {
+    void purge(long below, long lastSequence, byte[] filter) {
         ensure(16 + filter.length);
         Bytes.putLong(scratch, 0, below);
         Bytes.putLong(scratch, 8, lastSequence);
         System.arraycopy(filter, 0, scratch, 16, filter.length);
-        return append(PURGE, scratch, 0, 16 + filter.length);
+        ofStream(PURGE, scratch, 0, 16 + filter.length);
     }
 
-    long groupBegin() {
-        return append(GROUP_BEGIN, scratch, 0, 0);
+    void groupBegin() {
+        ofStream(GROUP_BEGIN, scratch, 0, 0);
     }
 
-    long groupEnd() {
-        return append(GROUP_END, scratch, 0, 0);
+    void groupEnd() {
+        ofStream(GROUP_END, scratch, 0, 0);
     }
 
-    long messageId(byte[] id, int offset, int length, long sequence, long date) {
+    void messageId(byte[] id, int offset, int length, long sequence, long date) {
         ensure(16 + length);
         Bytes.putLong(scratch, 0, sequence);
         Bytes.putLong(scratch, 8, date);
         System.arraycopy(id, offset, scratch, 16, length);
-        return append(MESSAGE_ID, scratch, 0, 16 + length);
+        ofStream(MESSAGE_ID, scratch, 0, 16 + length);
     }
 
-    long note(byte[] bytes) {
-        return append(NOTE, bytes, 0, bytes.length);
+    void note(byte[] bytes) {
+        ofStream(NOTE, bytes, 0, bytes.length);
     }
 
-    long streamUpdate(byte[] meta) {
-        return append(STREAM_UPDATE, meta, 0, meta.length);
+    void streamUpdate(byte[] meta) {
+        ofStream(STREAM_UPDATE, meta, 0, meta.length);
     }
 
     long consumerCreate(int id, String name, byte[] meta, byte[] snapshot) {

@@ -1,110 +1,122 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.jetstream.store.NewMessage;
-import dev.natsbroker.broker.jetstream.store.Purge;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
 
 /**
- * Changes of a stream's messages: each is made ready, then logged, then applied. What was logged and could not be applied (for lack of
- * memory, say) fails the store: the next start applies it from the journal, and until then nothing may follow it. Owned by the stream's lane.
+ * Changes a stream's messages: each change is prepared, then logged, then applied. One that is logged and cannot be applied (for lack of memory,
+ * for instance) fails the store: the next start replays it, and until then nothing may follow it. Owned by the stream's lane.
  */
 final class LoggedChanges {
-    private final StreamCore core;
+    private final StoreContext context;
+    private final StoreHealth health;
     private final JournalEntries entries;
-    private final SubjectSearch search;
+    private final Segments segments;
+    private final SegmentWriter writer;
+    private final PayloadCompression compression;
+    private final MessageTotals totals;
+    private final StoreProgress progress;
     private final MessageChanges changes;
     private final MessageRemoval removal;
 
+    private final RecordCodec codec = new RecordCodec();
+
     LoggedChanges(
-            StreamCore core,
+            StoreContext context,
+            StoreHealth health,
             JournalEntries entries,
-            SubjectSearch search,
+            Segments segments,
+            SegmentWriter writer,
+            PayloadCompression compression,
+            MessageTotals totals,
+            StoreProgress progress,
             MessageChanges changes,
             MessageRemoval removal) {
-        this.core = core;
+        this.context = context;
+        this.health = health;
         this.entries = entries;
-        this.search = search;
+        this.segments = segments;
+        this.writer = writer;
+        this.compression = compression;
+        this.totals = totals;
+        this.progress = progress;
         this.changes = changes;
         this.removal = removal;
     }
 
     void beginGroup() {
-        core.writer.ensureAlive();
-        core.position = entries.groupBegin();
-        core.isInGroup = true;
+        health.ensureAlive();
+        entries.groupBegin();
+        progress.beginGroup();
     }
 
     /** A store that has failed does not end its group, so that nothing of it is there after the next start. */
     void endGroup() {
-        core.isInGroup = false;
-        if (!core.writer.hasFailed()) {
-            core.position = entries.groupEnd();
+        progress.endGroup();
+        if (!health.hasFailed()) {
+            entries.groupEnd();
         }
     }
 
     void append(NewMessage message) {
         requireSpaceInLog();
-        if (message.sequence != core.last + 1) {
+        if (message.sequence != totals.last() + 1) {
             throw new IllegalArgumentException(
-                    "Sequence " + message.sequence + " does not follow the last, " + core.last);
+                    "Sequence " + message.sequence + " does not follow the last, " + totals.last());
         }
-        int at = core.writer.prepare(message.sequence, RecordCodec.lengthOf(message));
-        byte[] buffer = core.tail.buffer;
-        int length = core.codec.encode(buffer, at, message, core.compression);
-        boolean written = core.writer.writeAhead(length);
-        core.position = entries.append(buffer, at, length);
+        int at = writer.prepare(message.sequence, RecordCodec.lengthOf(message));
+        byte[] buffer = writer.buffer();
+        int length = codec.encode(buffer, at, message, compression);
+        boolean written = writer.writeAhead(length);
+        entries.append(buffer, at, length);
         try {
             changes.append(at, length);
             if (written) {
-                core.writer.wroteAhead();
+                writer.wroteAhead();
             }
         } catch (RuntimeException | Error e) {
-            core.writer.fail(e);
+            health.fail(e);
             throw e;
         }
     }
 
     void skipTo(long sequence, long timeNanos) {
-        if (sequence <= core.last) {
+        if (sequence <= totals.last()) {
             return;
         }
         requireSpaceInLog();
-        core.writer.ensureCapacity(core.last + 1);
-        core.position = entries.skip(sequence, timeNanos);
+        writer.ensureCapacity(totals.last() + 1);
+        entries.skip(sequence, timeNanos);
         try {
             changes.skip(sequence, timeNanos);
         } catch (RuntimeException | Error e) {
-            core.writer.fail(e);
+            health.fail(e);
             throw e;
         }
     }
 
     private void requireSpaceInLog() {
-        if (core.context.log().isFull()) {
-            throw new StoreFullException("No space for the journal of " + core.files.directory(), null);
+        if (context.log().isFull()) {
+            throw new StoreFullException(
+                    "No space for the journal of " + context.files().directory(), null);
         }
     }
 
     boolean remove(long sequence, boolean erase) {
-        Segment segment = core.segments.live(sequence);
+        Segment segment = segments.live(sequence);
         if (segment == null) {
             return false;
         }
-        core.writer.ensureAlive();
-        core.indexForChange(segment);
-        core.position = entries.remove(sequence, erase);
-        core.dirty = true;
+        health.ensureAlive();
+        segments.indexForChange(segment);
+        entries.remove(sequence, erase);
+        progress.markDirty();
         try {
             removal.remove(segment, sequence, erase);
         } catch (RuntimeException | Error e) {
-            core.writer.fail(e);
+            health.fail(e);
             throw e;
         }
         return true;
-    }
-
-    Purge beginPurge(byte[] filter, long belowSequence, long keep) {
-        core.writer.ensureAlive();
-        return new LoggedPurge(core, entries, search, changes, filter, belowSequence, keep);
     }
 }

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.jetstream.store.SubjectTable;
 import java.util.Arrays;
 import java.util.Objects;
 
@@ -10,43 +11,57 @@ import java.util.Objects;
  * by the stream's lane.
  */
 final class MessageChanges {
-    private final StreamCore core;
+    private final SubjectTable table;
+    private final Segments segments;
+    private final SegmentWriter writer;
+    private final MessageTotals totals;
+    private final StoreProgress progress;
+    private final DamageLog damage;
     private final SubjectSearch search;
     private final MessageRemoval removal;
 
-    MessageChanges(StreamCore core, SubjectSearch search, MessageRemoval removal) {
-        this.core = core;
+    MessageChanges(
+            SubjectTable table,
+            Segments segments,
+            SegmentWriter writer,
+            MessageTotals totals,
+            StoreProgress progress,
+            DamageLog damage,
+            SubjectSearch search,
+            MessageRemoval removal) {
+        this.table = table;
+        this.segments = segments;
+        this.writer = writer;
+        this.totals = totals;
+        this.progress = progress;
+        this.damage = damage;
         this.search = search;
         this.removal = removal;
     }
 
     /** Takes over the record that stands in the tail at {@code at}. */
     void append(int at, int length) {
-        byte[] buffer = core.tail.buffer;
+        byte[] buffer = writer.buffer();
         Segment segment = newest();
-        SegmentIndex index = core.indexForChange(segment);
+        SegmentIndex index = segments.indexForChange(segment);
         long sequence = RecordCodec.sequence(buffer, at);
         fillGap(segment, index, sequence - 1);
-        int id = core.table.add(buffer, at + RecordCodec.HEADER, RecordCodec.subjectLength(buffer, at), sequence);
+        int id = table.add(buffer, at + RecordCodec.HEADER, RecordCodec.subjectLength(buffer, at), sequence);
         int size = RecordCodec.sizeOf(buffer, at);
-        index.add(core.tail.offset + at, id, size);
+        index.add(writer.fileOffset(at), id, size);
         segment.last = sequence;
         segment.messages++;
         segment.bytes += size;
         segment.stored++;
         segment.storedBytes += size;
         segment.lastTime = RecordCodec.time(buffer, at);
-        core.writer.appended(length);
-        core.first = core.messages == 0 ? sequence : core.first;
-        core.messages++;
-        core.bytes += size;
-        core.last = sequence;
-        core.lastTime = segment.lastTime;
-        core.dirty = true;
+        writer.appended(length);
+        totals.appended(sequence, segment.lastTime, size);
+        progress.markDirty();
     }
 
     private Segment newest() {
-        Segment newest = core.segments.newest();
+        Segment newest = segments.newest();
         if (newest == null) {
             throw new IllegalStateException("There is no segment to write to");
         }
@@ -63,29 +78,27 @@ final class MessageChanges {
 
     /** Moves the last sequence on. */
     void skip(long sequence, long timeNanos) {
-        int at = core.writer.prepare(core.last + 1, RecordCodec.HEADER);
-        core.last = sequence;
-        core.lastTime = timeNanos == 0 ? core.lastTime : timeNanos;
-        core.writer.appended(
-                core.codec.encodePlain(core.tail.buffer, at, RecordCodec.SKIP, sequence, core.lastTime, 0));
+        writer.prepare(totals.last() + 1, RecordCodec.HEADER);
+        totals.advanceTo(sequence, timeNanos == 0 ? totals.lastTime() : timeNanos);
+        writer.noteLast();
         Segment segment = newest();
         if (sequence - segment.last <= SegmentWriter.GAP_MAX && sequence - segment.first < Segments.SPAN_MAX) {
-            fillGap(segment, core.indexForChange(segment), sequence);
-            segment.lastTime = core.lastTime;
+            fillGap(segment, segments.indexForChange(segment), sequence);
+            segment.lastTime = totals.lastTime();
         }
-        core.first = core.messages == 0 ? core.last + 1 : core.first;
-        core.dirty = true;
+
+        progress.markDirty();
     }
 
     /** Begins to remove what matches below a sequence. */
     MessagePurge purge(SubjectFilter filter, byte[] filterBytes, long below) {
-        return new MessagePurge(core, search, removal, filter, filterBytes, below);
+        return new MessagePurge(segments, totals, damage, search, removal, filter, filterBytes, below);
     }
 
     private void replayPurge(byte[] filter, long below, long jump) {
-        core.dirty = true;
+        progress.markDirty();
         IncrementalTask.finish(purge(SubjectFilter.of(filter), filter, below));
-        if (jump > core.last) {
+        if (jump > totals.last()) {
             skip(jump, 0);
         }
     }
@@ -109,18 +122,20 @@ final class MessageChanges {
         switch (type) {
             case JournalEntries.APPEND -> replayAppend(bytes, offset, length);
             case JournalEntries.SKIP -> {
-                if (Bytes.getLong(bytes, offset) > core.last) {
+                if (Bytes.getLong(bytes, offset) > totals.last()) {
                     skip(Bytes.getLong(bytes, offset), Bytes.getLong(bytes, offset + 8));
                 }
             }
             case JournalEntries.REMOVE -> {
-                Segment segment = core.segments.live(Bytes.getLong(bytes, offset));
+                Segment segment = segments.live(Bytes.getLong(bytes, offset));
                 if (segment != null) {
                     removal.remove(segment, Bytes.getLong(bytes, offset), bytes[offset + 8] != 0);
-                    core.dirty = true;
+                    progress.markDirty();
                 } else {
-                    core.damage.notLost(Bytes.getLong(bytes, offset), Bytes.getLong(bytes, offset));
-                    core.erasedAt = bytes[offset + 8] != 0 ? Long.MAX_VALUE : core.erasedAt;
+                    damage.notLost(Bytes.getLong(bytes, offset), Bytes.getLong(bytes, offset));
+                    if (bytes[offset + 8] != 0) {
+                        progress.markErased();
+                    }
                 }
             }
             case JournalEntries.PURGE ->
@@ -134,21 +149,21 @@ final class MessageChanges {
 
     /** Removes what is live of a range, {@code to} inclusive. */
     void removeAll(long from, long to, boolean erase) {
-        for (long sequence = core.nextLive(from);
+        for (long sequence = segments.nextLive(from);
                 sequence != 0 && sequence <= to;
-                sequence = core.nextLive(sequence + 1)) {
-            removal.remove(Objects.requireNonNull(core.segments.live(sequence)), sequence, erase);
-            core.dirty = true;
+                sequence = segments.nextLive(sequence + 1)) {
+            removal.remove(Objects.requireNonNull(segments.live(sequence)), sequence, erase);
+            progress.markDirty();
         }
     }
 
     private void replayAppend(byte[] bytes, int offset, int length) {
         long sequence = RecordCodec.sequence(bytes, offset);
-        if (sequence <= core.last) {
+        if (sequence <= totals.last()) {
             return;
         }
-        int at = core.writer.prepare(sequence, length);
-        System.arraycopy(bytes, offset, core.tail.buffer, at, length);
+        int at = writer.prepare(sequence, length);
+        System.arraycopy(bytes, offset, writer.buffer(), at, length);
         append(at, length);
     }
 }

@@ -12,7 +12,9 @@ final class MessagePurge implements IncrementalTask {
     /** A message is looked at in that part of the time that its removal takes. */
     private static final int LOOKS = 16;
 
-    private final StreamCore core;
+    private final Segments segments;
+    private final MessageTotals totals;
+    private final DamageLog damage;
     private final SubjectSearch search;
     private final MessageRemoval removal;
     private final SubjectFilter filter;
@@ -29,20 +31,24 @@ final class MessagePurge implements IncrementalTask {
     private boolean @Nullable [] matching;
 
     MessagePurge(
-            StreamCore core,
+            Segments segments,
+            MessageTotals totals,
+            DamageLog damage,
             SubjectSearch search,
             MessageRemoval removal,
             SubjectFilter filter,
             byte[] filterBytes,
             long below) {
-        this.core = core;
+        this.segments = segments;
+        this.totals = totals;
+        this.damage = damage;
         this.search = search;
         this.removal = removal;
         this.filter = filter;
         this.filterBytes = filterBytes;
         this.below = below;
-        this.from = core.first;
-        this.at = core.first;
+        this.from = totals.first();
+        this.at = totals.first();
     }
 
     long removed() {
@@ -52,7 +58,7 @@ final class MessagePurge implements IncrementalTask {
     @Override
     public int step(int work) {
         int left = work;
-        if (core.messages > 0 && core.first < below) {
+        if (totals.messages() > 0 && totals.first() < below) {
             left = filter.isAll() ? takeAll(work) : search.isFew(filter) ? takeFew(work) : takeMany(work);
         }
         if (left > 0 && removed > 0) {
@@ -63,26 +69,25 @@ final class MessagePurge implements IncrementalTask {
 
     private int takeAll(int work) {
         int left = work;
-        long start = core.first;
+        long start = totals.first();
         long next = start;
         while (next != 0 && next < below && left > 0) {
-            Segment segment = core.segments.live(next);
+            Segment segment = segments.live(next);
             if (segment == null) {
                 throw missing(next);
             }
             long end = Math.min(below, segment.last + 1);
-            long before = core.messages;
+            long before = totals.messages();
             at = Math.min(end, removal.clear(segment, next, end, left));
-            removed += before - core.messages;
-            left -= (int) (before - core.messages);
-            next = core.nextLive(at);
+            removed += before - totals.messages();
+            left -= (int) (before - totals.messages());
+            next = segments.nextLive(at);
         }
-        core.writer.deleted(start, at - 1);
-        core.advancedFrom(at - 1);
+        removal.cleared(start, at - 1);
         if (next != 0 && next < below) {
             return 0;
         }
-        core.damage.notLost(0, below - 1);
+        damage.notLost(0, below - 1);
         return Math.max(1, left);
     }
 
@@ -98,7 +103,7 @@ final class MessagePurge implements IncrementalTask {
                 at = next;
                 return 0;
             }
-            Segment segment = core.segments.live(next);
+            Segment segment = segments.live(next);
             if (segment == null) {
                 throw missing(next);
             }
@@ -113,8 +118,8 @@ final class MessagePurge implements IncrementalTask {
     /** Goes through the segments once: a search for each next message would look at all subjects again, because some have gone. */
     private int takeMany(int work) {
         long left = (long) work * LOOKS;
-        for (int n = core.segments.numberOf(Math.max(at, core.first)); n < core.segments.size(); n++) {
-            Segment segment = core.segments.get(n);
+        for (int n = segments.numberOf(Math.max(at, totals.first())); n < segments.size(); n++) {
+            Segment segment = segments.get(n);
             if (segment.first >= below) {
                 break;
             }
@@ -131,7 +136,7 @@ final class MessagePurge implements IncrementalTask {
 
     /** Returns how much work is left, in looks; 0 or less if the segment is not done. */
     private long takeFrom(Segment segment, long looks) {
-        SegmentIndex index = core.indexForChange(segment);
+        SegmentIndex index = segments.indexForChange(segment);
         long left = looks;
         if (known != index) {
             known = index;

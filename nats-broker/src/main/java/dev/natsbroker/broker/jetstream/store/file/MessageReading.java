@@ -2,36 +2,54 @@ package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
+import dev.natsbroker.broker.jetstream.store.SubjectTable;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Shows the messages of a stream. Owned by the stream's lane. */
+/** Reads the messages of a stream, and reports those that are damaged. Owned by the stream's lane. */
 final class MessageReading {
-    private final StreamCore core;
+    private final SubjectTable table;
+    private final Segments segments;
+    private final SegmentReader reader;
+    private final PayloadCompression compression;
+    private final MessageTotals totals;
+    private final MissingData missing;
     private final MessageRemoval removal;
     private final StoredMessage probe = new StoredMessage();
     private long firstTimeOf = -1;
     private long firstTime;
 
-    MessageReading(StreamCore core, MessageRemoval removal) {
-        this.core = core;
+    MessageReading(
+            SubjectTable table,
+            Segments segments,
+            SegmentReader reader,
+            PayloadCompression compression,
+            MessageTotals totals,
+            MissingData missing,
+            MessageRemoval removal) {
+        this.table = table;
+        this.segments = segments;
+        this.reader = reader;
+        this.compression = compression;
+        this.totals = totals;
+        this.missing = missing;
         this.removal = removal;
     }
 
     /** The time of the oldest message, 0 if there is none. */
     long firstTimeNanos() {
-        while (firstTimeOf != core.first && core.messages > 0) {
-            long first = core.first;
+        while (firstTimeOf != totals.first() && totals.messages() > 0) {
+            long first = totals.first();
             if (read(first, probe)) {
                 firstTime = probe.timeNanos();
                 firstTimeOf = first;
-            } else if (core.first == first) {
+            } else if (totals.first() == first) {
                 return 0; // its segment cannot be read at all
             }
         }
-        return core.messages == 0 ? 0 : firstTime;
+        return totals.messages() == 0 ? 0 : firstTime;
     }
 
     /**
@@ -43,7 +61,7 @@ final class MessageReading {
         if (tryRead(sequence, into)) {
             return true;
         }
-        if (core.missing.lacks(RepairPart.MESSAGES, sequence)) {
+        if (missing.lacks(RepairPart.MESSAGES, sequence)) {
             throw new MissingMessageException();
         }
         return false;
@@ -51,15 +69,15 @@ final class MessageReading {
 
     /** Shows the subject of a message, from the index. */
     boolean readSubject(long sequence, StoredMessage into) {
-        Segment segment = core.segments.live(sequence);
-        SegmentIndex index = segment == null ? null : core.indexOf(segment);
+        Segment segment = segments.live(sequence);
+        SegmentIndex index = segment == null ? null : segments.indexOf(segment);
         int local =
                 segment == null || index == null ? SegmentIndex.NONE : index.locals[(int) (sequence - segment.first)];
         if (index == null || local == SegmentIndex.NONE) {
             return read(sequence, into);
         }
         int id = index.ids[local];
-        into.point(core.table.array(id), sequence, 0, core.table.offset(id), core.table.length(id), 0, 0);
+        into.point(table.array(id), sequence, 0, table.offset(id), table.length(id), 0, 0);
         return true;
     }
 
@@ -68,20 +86,20 @@ final class MessageReading {
         if (!tryRead(sequence, probe)) {
             return null;
         }
-        int at = core.reader.at;
-        return Arrays.copyOfRange(core.reader.buffer, at, at + RecordCodec.length(core.reader.buffer, at));
+        int at = reader.at;
+        return Arrays.copyOfRange(reader.buffer, at, at + RecordCodec.length(reader.buffer, at));
     }
 
     private boolean tryRead(long sequence, StoredMessage into) {
-        Segment segment = core.segments.live(sequence);
-        SegmentIndex index = segment == null ? null : core.indexOf(segment);
+        Segment segment = segments.live(sequence);
+        SegmentIndex index = segment == null ? null : segments.indexOf(segment);
         if (segment == null || index == null) {
             return false;
         }
         int offset = index.offsets[(int) (sequence - segment.first)];
         String reason;
         try {
-            if (core.reader.find(segment, offset, sequence)) {
+            if (reader.find(segment, offset, sequence)) {
                 if (show(sequence, into)) {
                     return true;
                 }
@@ -94,25 +112,24 @@ final class MessageReading {
         } catch (IOException e) {
             reason = "unreadable: " + e;
         }
-        String finding =
-                "Message " + sequence + " at " + offset + " of " + core.segments.path(segment) + " is " + reason;
+        String finding = "Message " + sequence + " at " + offset + " of " + segments.path(segment) + " is " + reason;
         removal.lose(segment, sequence, finding);
         return false;
     }
 
     private boolean isErased(long sequence) {
-        return RecordCodec.kind(core.reader.buffer, core.reader.at) == RecordCodec.ERASED
-                && RecordCodec.sequence(core.reader.buffer, core.reader.at) == sequence;
+        return RecordCodec.kind(reader.buffer, reader.at) == RecordCodec.ERASED
+                && RecordCodec.sequence(reader.buffer, reader.at) == sequence;
     }
 
     private boolean show(long sequence, StoredMessage into) {
-        byte[] buffer = core.reader.buffer;
-        int at = core.reader.at;
+        byte[] buffer = reader.buffer;
+        int at = reader.at;
         if (RecordCodec.sequence(buffer, at) != sequence || RecordCodec.kind(buffer, at) != RecordCodec.MESSAGE) {
             return false;
         }
         if (RecordCodec.isCompressed(buffer, at)) {
-            return core.compression.show(buffer, at, into);
+            return compression.show(buffer, at, into);
         }
         into.point(
                 buffer,
@@ -127,7 +144,7 @@ final class MessageReading {
 
     /** The first sequence whose message is not older; last + 1 if there is none. Looks at few messages. */
     long firstAtOrAfter(long timeNanos) {
-        for (Segment segment : List.copyOf(core.segments.all())) {
+        for (Segment segment : List.copyOf(segments.all())) {
             if (segment.messages > 0 && segment.lastTime >= timeNanos) {
                 long found = firstAtOrAfter(segment, timeNanos);
                 if (found != 0) {
@@ -135,7 +152,7 @@ final class MessageReading {
                 }
             }
         }
-        return core.last + 1;
+        return totals.last() + 1;
     }
 
     private long firstAtOrAfter(Segment segment, long timeNanos) {

@@ -12,19 +12,39 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Takes messages out of the indexes and figures of a store. Owned by the stream's lane. */
+/** Removes messages from the indexes and totals of a store. Owned by the stream's lane. */
 final class MessageRemoval {
     /** A message in a file whose bytes are to be overwritten. */
     record Erasure(Segment segment, long sequence) {}
 
-    private final StreamCore core;
+    private final StoreContext context;
+    private final SubjectTable table;
+    private final Segments segments;
+    private final SegmentWriter writer;
+    private final MessageTotals totals;
+    private final StoreProgress progress;
+    private final DamageLog damage;
     private final SubjectSearch search;
     private List<Erasure> erasures = new ArrayList<>();
     private @Nullable RemovalListener listener;
     private byte[] subject = new byte[64];
 
-    MessageRemoval(StreamCore core, SubjectSearch search) {
-        this.core = core;
+    MessageRemoval(
+            StoreContext context,
+            SubjectTable table,
+            Segments segments,
+            SegmentWriter writer,
+            MessageTotals totals,
+            StoreProgress progress,
+            DamageLog damage,
+            SubjectSearch search) {
+        this.context = context;
+        this.table = table;
+        this.segments = segments;
+        this.writer = writer;
+        this.totals = totals;
+        this.progress = progress;
+        this.damage = damage;
         this.search = search;
     }
 
@@ -34,24 +54,24 @@ final class MessageRemoval {
 
     /** Removes a live message of a segment whose index can be read. */
     void remove(Segment segment, long sequence, boolean erase) {
-        SegmentIndex index = core.indexForChange(segment);
+        SegmentIndex index = segments.indexForChange(segment);
         int entry = (int) (sequence - segment.first);
         if (erase) {
             erase(segment, sequence, index.offsets[entry]);
         }
-        core.writer.deleted(sequence, sequence);
+        writer.deleted(sequence, sequence);
         leave(segment, index, entry);
     }
 
     /** A message turned out to be unreadable: it is not there any more, but nothing is written of that. A replica keeps its place for it. */
     void lose(Segment segment, long sequence, String reason) {
         segment.damaged = true;
-        core.dirty = true;
-        core.damage.lost(sequence, sequence);
-        core.damage.bytes(core.indexForChange(segment).sizes[(int) (sequence - segment.first)]);
-        core.damage.report(reason);
-        if (core.context.log().hasReplicas()) {
-            core.context.log().assetDamaged(core.asset, core.isInGroup);
+        progress.markDirty();
+        damage.lost(sequence, sequence);
+        damage.bytes(segments.indexForChange(segment).sizes[(int) (sequence - segment.first)]);
+        damage.report(reason);
+        if (context.hasReplicas()) {
+            context.log().assetDamaged(context.asset(), progress.isInGroup());
         } else {
             forget(segment, sequence);
         }
@@ -59,21 +79,21 @@ final class MessageRemoval {
 
     /** Takes a live message out without noting it as deleted. */
     void forget(Segment segment, long sequence) {
-        leave(segment, core.indexForChange(segment), (int) (sequence - segment.first));
+        leave(segment, segments.indexForChange(segment), (int) (sequence - segment.first));
     }
 
     private void leave(Segment segment, SegmentIndex index, int entry) {
         int id = index.ids[index.locals[entry]];
-        int length = core.table.length(id);
+        int length = table.length(id);
         if (listener != null) {
             subject = length > subject.length ? new byte[length] : subject;
-            System.arraycopy(core.table.array(id), core.table.offset(id), subject, 0, length);
+            System.arraycopy(table.array(id), table.offset(id), subject, 0, length);
         }
         long sequence = segment.first + entry;
         subtract(segment, index, entry);
         forget(id, sequence);
-        if (sequence == core.first) {
-            core.advancedFrom(sequence);
+        if (sequence == totals.first()) {
+            totals.findFirstAfter(sequence);
         }
         if (listener != null) {
             listener.removed(sequence, subject, 0, length);
@@ -83,12 +103,11 @@ final class MessageRemoval {
     private void subtract(Segment segment, SegmentIndex index, int entry) {
         int size = index.sizes[entry];
         segment.remove(entry, size);
-        core.messages--;
-        core.bytes -= size;
+        totals.removed(size);
     }
 
     private void forget(int id, long sequence) {
-        SubjectTable table = core.table;
+
         boolean wasLast = table.last(id) == sequence;
         if (table.removeOne(id)) {
             return;
@@ -104,9 +123,9 @@ final class MessageRemoval {
     }
 
     private void erase(Segment segment, long sequence, int offset) {
-        core.erasedAt = Long.MAX_VALUE;
-        if (segment == core.segments.newest() && offset >= segment.written) {
-            core.codec.erase(core.tail.buffer, offset - core.tail.offset);
+        progress.markErased();
+        if (segment == segments.newest() && offset >= segment.written) {
+            writer.erase(offset);
         } else {
             erasures.add(new Erasure(segment, sequence));
         }
@@ -114,12 +133,12 @@ final class MessageRemoval {
 
     /** A message was deleted before the checkpoint that the store stands at; whether it was overwritten after that is unknown. */
     void eraseAgain(long sequence) {
-        core.erasedAt = Long.MAX_VALUE;
-        int number = core.segments.numberOf(sequence);
-        Segment segment = number == core.segments.size() ? null : core.segments.get(number);
+        progress.markErased();
+        int number = segments.numberOf(sequence);
+        Segment segment = number == segments.size() ? null : segments.get(number);
         if (segment != null && sequence >= segment.first && !segment.isLive(sequence)) {
             erasures.add(new Erasure(segment, sequence));
-            core.dirty = true;
+            progress.markDirty();
         }
     }
 
@@ -143,36 +162,41 @@ final class MessageRemoval {
     }
 
     /**
-     * Removes the stream's oldest messages, from the live one at {@code from} to before {@code end}, but at most {@code most}. The caller notes
-     * them as {@linkplain SegmentWriter#deleted deleted} and looks for the first that is left.
+     * Removes at most {@code most} of the oldest messages, from the live one at {@code from} to before {@code end}. {@link #cleared} follows.
      *
-     * @return where to go on, which may be after the end
+     * @return the sequence to continue from, which may be after the end
      */
     long clear(Segment segment, long from, long end, int most) {
-        SegmentIndex index = core.indexForChange(segment);
+        SegmentIndex index = segments.indexForChange(segment);
         int endEntry = (int) (end - segment.first);
         int entry = (int) (from - segment.first);
         for (int i = 0; i < most && entry < endEntry; i++) {
             int id = index.ids[index.locals[entry]];
             subtract(segment, index, entry);
-            if (!core.table.removeOne(id) && core.table.count(id) == 1) {
-                core.table.first(id, core.table.last(id));
+            if (!table.removeOne(id) && table.count(id) == 1) {
+                table.first(id, table.last(id));
             }
             entry = segment.deleted.nextClear(entry + 1);
         }
         return segment.first + entry;
     }
 
+    /** Ends a series of {@link #clear}: records the range as deleted, and finds the oldest message that is left. */
+    void cleared(long from, long to) {
+        writer.deleted(from, to);
+        totals.findFirstAfter(to);
+    }
+
     /** Removes a live message that belongs to a purge, of which the listener is notified as a whole. */
     void take(Segment segment, long sequence) {
-        SegmentIndex index = core.indexForChange(segment);
+        SegmentIndex index = segments.indexForChange(segment);
         int entry = (int) (sequence - segment.first);
         int id = index.ids[index.locals[entry]];
         subtract(segment, index, entry);
         forget(id, sequence);
-        core.writer.deleted(sequence, sequence);
-        if (sequence == core.first) {
-            core.advancedFrom(sequence);
+        writer.deleted(sequence, sequence);
+        if (sequence == totals.first()) {
+            totals.findFirstAfter(sequence);
         }
     }
 

@@ -8,58 +8,83 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Takes what another replica says of messages and deletions. Used once; on the stream's lane, except for {@link #write}. */
+/** Applies the messages and deletions that another replica has sent. Owned by the stream's lane, except for {@link Batch#write}. */
 final class MessageRepair {
     private static final byte[] EVERYTHING = {'>'};
 
-    private final StreamCore core;
+    private final Segments segments;
+    private final SegmentWriter writer;
+    private final MessageTotals totals;
+    private final DamageLog damage;
+    private final MissingData missing;
     private final MessageChanges changes;
     private final MessageRemoval removal;
-    private final List<SegmentPatch> patches;
+    private final SegmentPatches patches;
 
-    /** The sequences of the records in the patches. */
-    private final SequenceSet fetched = new SequenceSet();
-
-    MessageRepair(StreamCore core, MessageChanges changes, MessageRemoval removal, List<RepairPage> pages) {
-        this.core = core;
+    MessageRepair(
+            Segments segments,
+            SegmentWriter writer,
+            MessageTotals totals,
+            DamageLog damage,
+            MissingData missing,
+            MessageChanges changes,
+            MessageRemoval removal,
+            SegmentPatches patches) {
+        this.segments = segments;
+        this.writer = writer;
+        this.totals = totals;
+        this.damage = damage;
+        this.missing = missing;
         this.changes = changes;
         this.removal = removal;
+        this.patches = patches;
+    }
+
+    /**
+     * The records of some pages, ready to be written.
+     *
+     * @param fetched their sequences
+     */
+    record Batch(List<SegmentPatches.Patch> patches, SequenceSet fetched) {
+        /** Blocks on the disk. */
+        void write() throws IOException {
+            for (SegmentPatches.Patch patch : patches) {
+                patch.write();
+            }
+        }
+    }
+
+    Batch plan(List<RepairPage> pages) {
         List<byte[]> records = pages.stream()
                 .flatMap(page -> page.items.stream())
-                .filter(record -> core.missing.lacks(RepairPart.MESSAGES, RecordCodec.sequence(record, 0)))
+                .filter(record -> missing.lacks(RepairPart.MESSAGES, RecordCodec.sequence(record, 0)))
                 .toList();
         SequenceRanges ranges = new SequenceRanges();
         records.forEach(record -> ranges.add(RecordCodec.sequence(record, 0), RecordCodec.sequence(record, 0)));
+        SequenceSet fetched = new SequenceSet();
         ranges.forEach(fetched::add);
         if (!records.isEmpty()) {
-            core.writer.sealUpTo(RecordCodec.sequence(records.get(records.size() - 1), 0));
+            writer.sealUpTo(RecordCodec.sequence(records.get(records.size() - 1), 0));
         }
         SequenceSet unknown = new SequenceSet();
         pages.forEach(page -> page.unknown.forEach(unknown::add));
-        this.patches = SegmentPatch.plan(core, records, unknown);
-    }
-
-    /** Waits for the device. */
-    void write() throws IOException {
-        for (SegmentPatch patch : patches) {
-            patch.write();
-        }
+        return new Batch(patches.plan(records, unknown), fetched);
     }
 
     /** Returns the files that the next checkpoint does not name. */
-    List<Path> install(long from, List<RepairPage> pages) {
+    List<Path> install(Batch batch, long from, List<RepairPage> pages) {
         List<Path> obsolete = new ArrayList<>();
-        patches.forEach(patch -> patch.install(removal, obsolete));
+        batch.patches.forEach(patch -> patch.install(obsolete));
         long next = from;
         for (RepairPage page : pages) {
             page.unknown.forEach((first, last) ->
-                    fetched.forEach(first, last, (start, end) -> core.missing.add(RepairPart.DELETIONS, start, end)));
+                    batch.fetched.forEach(first, last, (start, end) -> missing.add(RepairPart.DELETIONS, start, end)));
             page.deleted.forEach(this::delete);
             page.lost.forEach(this::giveUp);
             confirm(next, page);
             next = page.end() + 1;
         }
-        fetched.forEach((first, last) -> core.missing.remove(RepairPart.MESSAGES, first, last));
+        batch.fetched.forEach((first, last) -> missing.remove(RepairPart.MESSAGES, first, last));
         return obsolete;
     }
 
@@ -68,18 +93,16 @@ final class MessageRepair {
         SequenceSet known = new SequenceSet();
         known.add(from, page.end());
         page.unknown.forEach(known::remove);
-        known.forEach((first, last) -> core.missing.remove(RepairPart.DELETIONS, first, last));
+        known.forEach((first, last) -> missing.remove(RepairPart.DELETIONS, first, last));
     }
 
     private void delete(long from, long to) {
-        if (from <= core.first
-                && !core.missing.erases
-                && core.damage.sequences().count() == 0) {
+        if (from <= totals.first() && !missing.erases() && damage.sequences().count() == 0) {
             purgeUpTo(to);
         }
-        changes.removeAll(from, to, core.missing.erases);
-        core.missing.remove(RepairPart.DELETIONS, from, to);
-        core.missing.remove(RepairPart.MESSAGES, from, to);
+        changes.removeAll(from, to, missing.erases());
+        missing.remove(RepairPart.DELETIONS, from, to);
+        missing.remove(RepairPart.MESSAGES, from, to);
     }
 
     /** Much quicker than one by one, for what limits have removed. */
@@ -90,13 +113,13 @@ final class MessageRepair {
     /** No replica has these messages, as far as they are missing here. */
     void giveUp(long from, long to) {
         SequenceRanges lost = new SequenceRanges();
-        core.missing.of(RepairPart.MESSAGES).forEach(from, to, lost::add);
+        missing.of(RepairPart.MESSAGES).forEach(from, to, lost::add);
         lost.forEach((first, last) -> {
-            for (long live = core.nextLive(first); live != 0 && live <= last; live = core.nextLive(live + 1)) {
-                removal.forget(Objects.requireNonNull(core.segments.live(live)), live);
+            for (long live = segments.nextLive(first); live != 0 && live <= last; live = segments.nextLive(live + 1)) {
+                removal.forget(Objects.requireNonNull(segments.live(live)), live);
             }
-            core.damage.giveUp(first, last);
-            core.missing.remove(RepairPart.MESSAGES, first, last);
+            damage.giveUp(first, last);
+            missing.remove(RepairPart.MESSAGES, first, last);
         });
     }
 }

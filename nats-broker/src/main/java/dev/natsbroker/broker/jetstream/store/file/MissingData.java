@@ -25,8 +25,7 @@ final class MissingData {
     private volatile long messages;
     private long revision;
 
-    /** Whether some of the deletions that were missed have erased their messages. Nobody knows which, so all do. */
-    boolean erases;
+    private boolean erases;
 
     /** Any thread may ask. */
     boolean isEmpty() {
@@ -132,5 +131,14 @@ final class MissingData {
             case DELETIONS -> "deletions";
             case MESSAGES -> numbers.count() + " of its messages, from sequence " + numbers.next(1) + " on";
         };
+    }
+
+    /** Whether some of the missed deletions erased their messages. It is unknown which, so a repair erases all. */
+    boolean erases() {
+        return erases;
+    }
+
+    void markErases() {
+        erases = true;
     }
 }

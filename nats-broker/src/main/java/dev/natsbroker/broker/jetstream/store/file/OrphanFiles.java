@@ -12,16 +12,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Removes the files of a stream that do not count any more when it is opened. Used by one thread, once. */
 final class OrphanFiles {
-    private final StreamCore core;
-    private final Disk disk;
+    private final StoreContext context;
+    private final DamageLog damage;
     private final SegmentSuffix rest;
     private final FoundFiles found;
+    private final Disk disk;
 
-    OrphanFiles(StreamCore core, SegmentSuffix rest, FoundFiles found) {
-        this.core = core;
-        this.disk = core.context.disk();
+    OrphanFiles(StoreContext context, DamageLog damage, SegmentSuffix rest, FoundFiles found) {
+        this.context = context;
+        this.damage = damage;
         this.rest = rest;
         this.found = found;
+        this.disk = context.disk();
     }
 
     /** Removes what was not written to its end. */
@@ -44,8 +46,8 @@ final class OrphanFiles {
     void removeUnnamed(CheckpointFile checkpoint) throws IOException {
         Set<Path> named = new HashSet<>();
         for (SegmentEntry segment : checkpoint.segments()) {
-            named.add(core.files.segment(segment.first(), segment.generation()));
-            named.add(core.files.index(segment.first(), segment.generation()));
+            named.add(context.files().segment(segment.first(), segment.generation()));
+            named.add(context.files().index(segment.first(), segment.generation()));
         }
         for (Path path : found.messages()) {
             if (named.contains(path)) {
@@ -73,7 +75,7 @@ final class OrphanFiles {
                 cut(path, name, end);
             }
         }
-        disk.syncDirectory(core.files.messages());
+        disk.syncDirectory(context.files().messages());
     }
 
     private void cut(Path path, StreamFiles.SegmentName name, Inventory.Extent end) throws IOException {
@@ -94,14 +96,14 @@ final class OrphanFiles {
             header = SegmentHeader.read(file, path);
             isBlank = header == null && SegmentHeader.isBlank(file);
         }
-        if (header != null && !core.owns(header.asset())) {
-            core.damage.report(path + " belongs to stream number " + header.asset() + ": left as it is");
+        if (header != null && !context.owns(header.asset())) {
+            damage.report(path + " belongs to stream number " + header.asset() + ": left as it is");
         } else if (!rest.keep(path)) {
             if (header != null || isBlank) {
                 disk.delete(path);
             } else {
                 FileFrame.putAside(disk, path);
-                core.damage.mended(path + " is damaged and needless: kept under the ending .damaged");
+                damage.mended(path + " is damaged and needless: kept under the ending .damaged");
             }
         }
     }

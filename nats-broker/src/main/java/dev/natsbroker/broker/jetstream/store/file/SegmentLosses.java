@@ -14,13 +14,30 @@ import org.jspecify.annotations.Nullable;
  * not told again. Used by one thread, for one segment after the other.
  */
 final class SegmentLosses {
-    private final StreamCore core;
+    private final StoreContext context;
+    private final Segments segments;
+    private final MessageTotals totals;
+    private final StoreProgress progress;
+    private final DamageLog damage;
+    private final MissingData missing;
+    private final RecordCodec codec = new RecordCodec();
     private List<ContentsCollector.Damage> damages = List.of();
     /** What was there once, if an index file tells it; else any sequence may have been a message. */
     private @Nullable SegmentContents before;
 
-    SegmentLosses(StreamCore core) {
-        this.core = core;
+    SegmentLosses(
+            StoreContext context,
+            Segments segments,
+            MessageTotals totals,
+            StoreProgress progress,
+            DamageLog damage,
+            MissingData missing) {
+        this.context = context;
+        this.segments = segments;
+        this.totals = totals;
+        this.progress = progress;
+        this.damage = damage;
+        this.missing = missing;
     }
 
     /** Says what the segment should hold, as far as that is known. */
@@ -40,29 +57,28 @@ final class SegmentLosses {
 
     /** What was erased in part when the power was cut is erased now; everything else is damage. */
     void note(Segment segment) throws IOException {
-        Path path = core.segments.path(segment);
+        Path path = segments.path(segment);
         List<Integer> torn = new ArrayList<>();
-        for (ContentsCollector.Damage damage : damages) {
-            if (damage.torn() && damage.isOneMessage() && isDeleted(segment, damage.claimed())) {
-                torn.add(damage.offset());
+        for (ContentsCollector.Damage place : damages) {
+            if (place.torn() && place.isOneMessage() && isDeleted(segment, place.claimed())) {
+                torn.add(place.offset());
             } else {
                 segment.damaged = true;
-                doubtDeletionsUnless(damage.isOneMessage());
+                doubtDeletionsUnless(place.isOneMessage());
                 // A replica asks the others for all that may have been there.
-                boolean trustsClaim =
-                        damage.isOneMessage() && !core.context.log().hasReplicas();
+                boolean trustsClaim = place.isOneMessage() && !context.hasReplicas();
                 tell(
                         segment,
-                        trustsClaim ? damage.claimed() : damage.from(),
-                        trustsClaim ? damage.claimed() : damage.to(),
-                        damage.bytes(),
-                        "Damaged: " + damage.bytes() + " bytes at " + damage.offset() + " of " + path);
+                        trustsClaim ? place.claimed() : place.from(),
+                        trustsClaim ? place.claimed() : place.to(),
+                        place.bytes(),
+                        "Damaged: " + place.bytes() + " bytes at " + place.offset() + " of " + path);
             }
         }
         damages = List.of();
         before = null;
         if (!torn.isEmpty()) {
-            MessageRemoval.overwrite(core.context.disk(), path, torn);
+            MessageRemoval.overwrite(context.disk(), path, torn);
         }
     }
 
@@ -78,8 +94,8 @@ final class SegmentLosses {
 
     /** What cannot be read may have been a list of deletions, which only an index file repeats. */
     private void doubtDeletionsUnless(boolean wasMessage) {
-        if (!wasMessage && before == null && core.context.log().hasReplicas()) {
-            core.missing.add(RepairPart.DELETIONS, 1, core.last);
+        if (!wasMessage && before == null && context.hasReplicas()) {
+            missing.add(RepairPart.DELETIONS, 1, totals.last());
         }
     }
 
@@ -88,16 +104,16 @@ final class SegmentLosses {
         long known = 0;
         for (long sequence = Math.max(from, segment.first); sequence <= to; sequence++) {
             if (!isDeleted(segment, sequence) && wasThere(segment, sequence)) {
-                long added = core.damage.lost(sequence, sequence);
+                long added = damage.lost(sequence, sequence);
                 lost += added;
                 known += 1 - added;
             }
         }
-        core.dirty = true;
+        progress.markDirty();
         if (lost > 0 || known == 0) {
-            core.damage.bytes(bytes);
-            String fate = core.missing.isEmpty() ? "; messages lost: " : "; messages missing: ";
-            core.damage.report(what + (lost == 0 ? "; no message is lost" : fate + lost + ", " + from + " to " + to));
+            damage.bytes(bytes);
+            String fate = missing.isEmpty() ? "; messages lost: " : "; messages missing: ";
+            damage.report(what + (lost == 0 ? "; no message is lost" : fate + lost + ", " + from + " to " + to));
         }
     }
 
@@ -113,22 +129,22 @@ final class SegmentLosses {
 
     /** Takes out what is known to be lost and the index still lists, unless it can be read by now. */
     void leaveOutKnown(Segment segment, SegmentContents contents) throws IOException {
-        if (core.damage.sequences().count() == 0) {
+        if (damage.sequences().count() == 0) {
             return;
         }
         SequenceRanges known = new SequenceRanges();
-        core.damage.sequences().forEach(segment.first, segment.last, known::add);
+        damage.sequences().forEach(segment.first, segment.last, known::add);
         if (known.isEmpty()) {
             return;
         }
         segment.damaged = true;
-        try (DiskFile file = core.context.disk().openExisting(core.segments.path(segment))) {
+        try (DiskFile file = context.disk().openExisting(segments.path(segment))) {
             known.forEach((from, to) -> {
                 for (long sequence = from; sequence <= to; sequence++) {
                     int entry = (int) (sequence - segment.first);
                     if (entry < contents.entries() && contents.offsets()[entry] >= 0) {
                         if (isIntact(file, contents.offsets()[entry], segment.written)) {
-                            core.damage.notLost(sequence, sequence);
+                            damage.notLost(sequence, sequence);
                         } else {
                             segment.deleted.set(entry);
                         }
@@ -147,7 +163,7 @@ final class SegmentLosses {
                 return false;
             }
             byte[] record = new byte[length];
-            return file.read(ByteBuffer.wrap(record), offset) == length && core.codec.isIntact(record, 0, length);
+            return file.read(ByteBuffer.wrap(record), offset) == length && codec.isIntact(record, 0, length);
         } catch (IOException e) {
             return false; // as it was before
         }

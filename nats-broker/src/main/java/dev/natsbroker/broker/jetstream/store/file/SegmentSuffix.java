@@ -13,14 +13,14 @@ import java.util.List;
  * it is put aside, in files {@code FIRST.rest}, and the records that the journal lacks are taken from there. Used by the thread that recovers.
  */
 final class SegmentSuffix {
-    private final StreamCore core;
+    private final StoreContext context;
     private final Disk disk;
     private final boolean wanted;
 
     /** @param wanted whether the journal is damaged */
-    SegmentSuffix(StreamCore core, boolean wanted) {
-        this.core = core;
-        this.disk = core.context.disk();
+    SegmentSuffix(StoreContext context, boolean wanted) {
+        this.context = context;
+        this.disk = context.disk();
         this.wanted = wanted;
     }
 
@@ -39,7 +39,7 @@ final class SegmentSuffix {
         if (!wanted || name == null || name.generation() > 0) {
             return false;
         }
-        Path aside = core.files.rest(name.first());
+        Path aside = context.files().rest(name.first());
         if (disk.exists(aside)) {
             disk.delete(segment); // made by a recovery that was cut short, out of that
         } else {
@@ -50,13 +50,13 @@ final class SegmentSuffix {
 
     /** Puts aside what the newest segment holds after {@code from}, where its next message is {@code first}. */
     void keepEnd(DiskFile segment, int from, long first) throws IOException {
-        Path aside = core.files.rest(first);
+        Path aside = context.files().rest(first);
         if (!wanted || disk.exists(aside)) {
             return;
         }
         int length = Math.toIntExact(segment.size() - from);
         ByteBuffer bytes = ByteBuffer.allocate(SegmentHeader.SIZE + length);
-        new SegmentHeader(core.asset, first, 0, 0).put(bytes.array(), 0);
+        new SegmentHeader(context.asset(), first, 0, 0).put(bytes.array(), 0);
         segment.read(bytes.position(SegmentHeader.SIZE), from);
         FileFrame.replace(disk, aside, bytes.array());
     }
@@ -64,7 +64,7 @@ final class SegmentSuffix {
     /** The files, oldest first. */
     List<Path> files() throws IOException {
         List<Path> files = new ArrayList<>();
-        for (Path path : disk.list(core.files.messages())) {
+        for (Path path : disk.list(context.files().messages())) {
             if (StreamFiles.isRest(path)) {
                 files.add(path);
             }

@@ -9,21 +9,29 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the newest segment: gathers records in the tail, writes the tail to the file when it is full, seals the segment and starts the
- * next. Removals are gathered, too, and written as one record after them. Owned by the stream's lane.
+ * Writes the newest segment: buffers records in the tail, writes the tail when it is full, seals the segment and starts the next. Deletions are
+ * buffered, too, and written as one record after the messages. Owned by the stream's lane.
  *
  * <p>A full tail is written up to a multiple of its size in the file: a write that begins and ends within pages costs a quarter more.
  *
- * <p>Disk full: what is in the tail stays there and nothing more is taken until it could be written. Any other failure is final.
+ * <p>On a full disk the tail stays in memory, and appends are rejected until it is written. Any other failure is final.
  */
 final class SegmentWriter {
     /** A gap that is longer starts a new segment instead of array elements without messages. */
     static final int GAP_MAX = 1024;
 
-    /** So many ranges of deleted sequences are gathered at most. */
+    /** The most ranges of deleted sequences that are buffered. */
     private static final int RANGES_MAX = 1 << 14;
 
-    private final StreamCore core;
+    private final StoreContext context;
+    private final FileStoreOptions options;
+    private final StoreHealth health;
+    private final Segments segments;
+    private final Tail tail;
+    private final SegmentReader reader;
+    private final MessageTotals totals;
+    private final StoreProgress progress;
+    private final RecordCodec codec = new RecordCodec();
     private final SequenceRanges deletes = new SequenceRanges();
     /** All ranges that the newest segment lists, for its index file. */
     private SequenceRanges listed = new SequenceRanges();
@@ -32,72 +40,60 @@ final class SegmentWriter {
     private @Nullable UnwrittenTails shared;
     /** How much of {@link #shared} is this stream's. */
     private int unwritten;
-    /** Whether it stands in the row there. */
-    private boolean inRow;
+    /** Whether this writer is queued in {@link #shared}. */
+    private boolean isQueued;
     /** Whether its full tail waits there for the end of the batch. */
     private boolean isPostponed;
 
-    /** Written by the sync thread as well. */
-    private volatile @Nullable Throwable failure;
-
-    SegmentWriter(StreamCore core) {
-        this.core = core;
+    SegmentWriter(
+            StoreContext context,
+            FileStoreOptions options,
+            StoreHealth health,
+            Segments segments,
+            Tail tail,
+            SegmentReader reader,
+            MessageTotals totals,
+            StoreProgress progress) {
+        this.context = context;
+        this.options = options;
+        this.health = health;
+        this.segments = segments;
+        this.tail = tail;
+        this.reader = reader;
+        this.totals = totals;
+        this.progress = progress;
     }
 
-    /** Counts what is gathered here among the others of the lane. */
+    /** Counts the unwritten bytes towards the limit that the streams of the lane share. */
     void share(UnwrittenTails tails) {
         shared = tails;
         count();
     }
 
-    /** Notes how much is in memory only; to be called whenever that has changed. */
+    /** Reports the unwritten bytes; called whenever they change. */
     private void count() {
         UnwrittenTails tails = shared;
         if (tails != null) {
-            Segment newest = core.segments.newest();
-            int now = newest == null || core.tail.length == 0 || failure != null ? 0 : core.tail.end() - newest.written;
+            Segment newest = segments.newest();
+            int now = newest == null || tail.length == 0 || health.hasFailed() ? 0 : tail.end() - newest.written;
             tails.changed(now - unwritten);
             unwritten = now;
-            if (now > 0 && !inRow) {
-                inRow = true;
+            if (now > 0 && !isQueued) {
+                isQueued = true;
                 tails.begins(this);
             }
         }
     }
 
-    /** The turn of this stream has come. */
+    /** Flushes because the lane is over its limit. */
     void writeShared() {
-        inRow = false;
+        isQueued = false;
         flushIfPossible();
         count();
     }
 
     boolean isFull() {
         return full;
-    }
-
-    /** Nothing is written any more. Any thread. */
-    void fail(Throwable cause) {
-        if (failure == null) {
-            failure = cause;
-        }
-        if (!core.deleted) {
-            core.context.log().assetFailed(cause);
-        }
-    }
-
-    boolean hasFailed() {
-        return failure != null;
-    }
-
-    /** Throws if the store has failed. */
-    void ensureAlive() {
-        Throwable cause = failure;
-        if (cause != null) {
-            throw new StoreFailedException(
-                    "The store in " + core.files.directory() + " takes no changes until the next start: " + cause,
-                    cause);
-        }
     }
 
     /**
@@ -110,23 +106,45 @@ final class SegmentWriter {
         if (shared != null) {
             shared.bound();
         }
-        ensureAlive();
+        health.ensureAlive();
         if (full) {
             flushForAppend();
         }
-        Segment newest = core.segments.newest();
+        Segment newest = segments.newest();
         if (newest == null || isAtEnd(newest, sequence, lengthMax)) {
             roll(sequence);
         }
-        if (core.tail.isFull() && !postponeWrite()) {
+        if (tail.isFull() && !postponeWrite()) {
             spill();
         }
-        core.tail.ensure(lengthMax);
-        return core.tail.length;
+        tail.ensure(lengthMax);
+        return tail.length;
+    }
+
+    /** The buffer of the tail, valid until the next write. */
+    byte[] buffer() {
+        return tail.buffer;
+    }
+
+    /** Where an offset of {@link #buffer} is in the segment file. */
+    int fileOffset(int at) {
+        return tail.offset + at;
+    }
+
+    /** Overwrites a record that is not in the file yet. */
+    void erase(int fileOffset) {
+        codec.erase(tail.buffer, fileOffset - tail.offset);
+    }
+
+    /** Releases the buffer if it is empty. */
+    void release() {
+        if (tail.length == 0) {
+            tail.release();
+        }
     }
 
     private boolean postponeWrite() {
-        if (shared == null || !shared.isLogAwaited() || !core.tail.mayRunOver()) {
+        if (shared == null || !shared.isLogAwaited() || !tail.mayRunOver()) {
             return false;
         }
         if (!isPostponed) {
@@ -136,10 +154,10 @@ final class SegmentWriter {
         return true;
     }
 
-    /** The log is on its way, so that there is time for a full tail. */
+    /** Writes a full tail that has waited for the log to be committed. */
     void writePostponed() {
         isPostponed = false;
-        if (core.tail.isFull()) {
+        if (tail.isFull()) {
             flushIfPossible();
         }
     }
@@ -151,46 +169,45 @@ final class SegmentWriter {
      * @return whether it is so large; {@link #wroteAhead} is to follow when it was appended
      */
     boolean writeAhead(int recordLength) {
-        Segment newest = core.segments.newest();
-        if (newest == null || recordLength < core.context.options().tailBytes()) {
+        Segment newest = segments.newest();
+        if (newest == null || recordLength < options.tailBytes()) {
             return false;
         }
         try {
-            put(newest, core.tail.end() + recordLength);
+            put(newest, tail.end() + recordLength);
         } catch (DiskFullException e) {
             full = true;
-            core.context.log().lackSpace();
+            context.log().lackSpace();
             cutOff(newest);
             throw noSpace(e);
         } catch (IOException e) {
-            fail(e);
-            ensureAlive();
+            throw health.failWith(e);
         }
         return true;
     }
 
-    /** What little there was space for is needed. */
+    /** Frees the space of a partial write. */
     private void cutOff(Segment newest) {
         try {
-            core.segments.file(newest).truncate(newest.written);
+            segments.file(newest).truncate(newest.written);
         } catch (IOException e) {
-            fail(e);
+            health.fail(e);
         }
     }
 
-    /** The whole tail stands in the file. */
+    /** The whole tail is in the file. */
     void wroteAhead() {
-        Segment newest = core.segments.newest();
+        Segment newest = segments.newest();
         if (newest != null) {
-            wrote(newest, core.tail.end(), core.reader.replacement(0));
-            core.tail.startAt(newest.written, newest.written);
+            wrote(newest, tail.end(), reader.replacement(0));
+            tail.startAt(newest.written, newest.written);
         }
     }
 
     /** Throws if a small record could not be appended now; what is prepared here needs no space on the device afterwards. */
     void ensureCapacity(long sequence) {
         prepare(sequence, RecordCodec.HEADER);
-        if (core.tail.isFull()) {
+        if (tail.isFull()) {
             spill();
         }
     }
@@ -201,7 +218,7 @@ final class SegmentWriter {
             return false;
         }
         return newest.sealed
-                || newest.length >= core.context.options().segmentBytes()
+                || newest.length >= options.segmentBytes()
                 || newest.length + lengthMax > Integer.MAX_VALUE - (1 << 20)
                 || sequence > newest.last + 1 + GAP_MAX
                 || sequence - newest.first >= Segments.SPAN_MAX - GAP_MAX;
@@ -209,12 +226,12 @@ final class SegmentWriter {
 
     /** Starts a segment. */
     void roll(long firstSequence) {
-        Segment sealed = core.segments.newest();
+        Segment sealed = segments.newest();
         if (sealed != null && !sealed.sealed) {
             flushForAppend();
             sealed.sealed = true;
             sealed.listed = listed;
-            core.segments.sealed(sealed);
+            segments.sealed(sealed);
         }
         begin(firstSequence, 0);
     }
@@ -222,39 +239,39 @@ final class SegmentWriter {
     /** Replaces the newest segment, which has no messages and cannot be continued, by its next generation. No checkpoint may run. */
     void replaceEmpty(Segment newest) {
         listed.forEach(deletes::add);
-        core.segments.removeAll(List.of(newest));
+        segments.removeAll(List.of(newest));
         begin(newest.first, newest.generation + 1);
         noteLast();
         appendDeletes();
-        core.dirty = true;
+        progress.markDirty();
     }
 
     private void begin(long firstSequence, int generation) {
         listed = new SequenceRanges();
         Segment segment = new Segment(firstSequence, generation);
         segment.index = new SegmentIndex(64, 4);
-        core.tail.startAt(0, 0);
-        core.tail.ensure(SegmentHeader.SIZE);
-        new SegmentHeader(core.asset, firstSequence, generation, 0).put(core.tail.buffer, 0);
-        core.tail.length = SegmentHeader.SIZE;
+        tail.startAt(0, 0);
+        tail.ensure(SegmentHeader.SIZE);
+        new SegmentHeader(context.asset(), firstSequence, generation, 0).put(tail.buffer, 0);
+        tail.length = SegmentHeader.SIZE;
         segment.length = SegmentHeader.SIZE;
-        core.segments.add(segment);
+        segments.add(segment);
     }
 
     /** Makes sure that the newest segment begins after {@code sequence}, so that the files before it stay as they are. */
     void sealUpTo(long sequence) {
-        Segment newest = core.segments.newest();
+        Segment newest = segments.newest();
         if (newest == null || newest.first <= sequence) {
-            roll(core.last + 1);
+            roll(totals.last() + 1);
             noteLast();
         }
     }
 
-    /** Forgets what was gathered, deletions as well: on a full disk no space is spent on messages that are all gone. */
+    /** Discards the buffered records and deletions: on a full disk no space is spent on messages that are all deleted. */
     void dropTail() {
-        Segment newest = core.segments.newest();
+        Segment newest = segments.newest();
         if (newest != null) {
-            core.tail.startAt(newest.written, newest.written);
+            tail.startAt(newest.written, newest.written);
             newest.length = newest.written;
             deletes.clear();
             full = false;
@@ -262,25 +279,24 @@ final class SegmentWriter {
         }
     }
 
-    /** Notes the stream's last sequence in the newest segment, which has no message that tells it. */
+    /** Records the stream's last sequence in the newest segment, where no message has it. */
     void noteLast() {
-        core.tail.ensure(RecordCodec.HEADER);
-        appended(core.codec.encodePlain(
-                core.tail.buffer, core.tail.length, RecordCodec.SKIP, core.last, core.lastTime, 0));
+        tail.ensure(RecordCodec.HEADER);
+        appended(codec.encodePlain(tail.buffer, tail.length, RecordCodec.SKIP, totals.last(), totals.lastTime(), 0));
     }
 
     /** Goes on with a segment that was found when the stream was opened. */
     void resume(Segment newest, SequenceRanges itsDeletes) {
-        core.tail.startAt(newest.written, newest.written);
+        tail.startAt(newest.written, newest.written);
         listed = itsDeletes;
     }
 
     /** Takes over a record that was put where {@link #prepare} said. */
     void appended(int recordLength) {
-        core.tail.appended(recordLength);
-        Segment newest = core.segments.newest();
+        tail.appended(recordLength);
+        Segment newest = segments.newest();
         if (newest != null) {
-            newest.length = core.tail.end();
+            newest.length = tail.end();
         }
         count();
     }
@@ -307,7 +323,8 @@ final class SegmentWriter {
     }
 
     private StoreFullException noSpace(DiskFullException cause) {
-        return new StoreFullException("No space for stream data in " + core.files.directory(), cause);
+        return new StoreFullException(
+                "No space for stream data in " + context.files().directory(), cause);
     }
 
     /** Writes the tail unless there is no space, or the store has failed or does so now. */
@@ -322,23 +339,23 @@ final class SegmentWriter {
         }
     }
 
-    /** Writes everything gathered to the file. */
+    /** Writes everything that is buffered. */
     void flush() throws DiskFullException {
-        ensureAlive();
+        health.ensureAlive();
         appendDeletes();
-        Segment newest = core.segments.newest();
-        if (newest == null || core.tail.length == 0) {
+        Segment newest = segments.newest();
+        if (newest == null || tail.length == 0) {
             full = false;
             return;
         }
-        writeUpTo(newest, core.tail.end(), 0);
-        core.tail.startAt(newest.written, newest.written);
+        writeUpTo(newest, tail.end(), 0);
+        tail.startAt(newest.written, newest.written);
     }
 
     /** Writes a full tail up to its last multiple of the tail's size; the record that goes on after it stays in the tail as a whole. */
     private void spill() {
-        Segment newest = core.segments.newest();
-        Tail tail = core.tail;
+        Segment newest = segments.newest();
+
         if (newest == null) {
             return;
         }
@@ -362,14 +379,13 @@ final class SegmentWriter {
     /** Writes the tail up to {@code end}; its buffer is another one then, with space for {@code kept} bytes. */
     private void writeUpTo(Segment newest, int end, int kept) throws DiskFullException {
         try {
-            write(newest, end, core.reader.replacement(kept)); // first of all: there may be no memory for it
+            write(newest, end, reader.replacement(kept)); // first of all: there may be no memory for it
         } catch (DiskFullException e) {
             full = true;
-            core.context.log().lackSpace();
+            context.log().lackSpace();
             throw e;
         } catch (IOException e) {
-            fail(e);
-            ensureAlive();
+            throw health.failWith(e);
         }
     }
 
@@ -379,22 +395,22 @@ final class SegmentWriter {
     }
 
     private void wrote(Segment newest, int end, byte[] next) {
-        Tail tail = core.tail;
+
         newest.unforced = true;
         newest.written = end;
-        core.reader.keep(newest, tail.buffer, tail.offset, tail.length);
+        reader.keep(newest, tail.buffer, tail.offset, tail.length);
         tail.buffer = next;
         full = false;
         count();
     }
 
     private void put(Segment newest, int end) throws IOException {
-        DiskFile file = core.segments.file(newest);
+        DiskFile file = segments.file(newest);
         if (newest.written == 0 && file.size() > 0) {
             file.truncate(0);
         }
-        int at = newest.written - core.tail.offset;
-        file.write(ByteBuffer.wrap(core.tail.buffer, at, end - newest.written), newest.written);
+        int at = newest.written - tail.offset;
+        file.write(ByteBuffer.wrap(tail.buffer, at, end - newest.written), newest.written);
     }
 
     private void appendDeletes() {
@@ -402,7 +418,7 @@ final class SegmentWriter {
             return;
         }
         SequenceRanges relevant = new SequenceRanges();
-        long oldest = core.segments.size() == 0 ? Long.MAX_VALUE : core.segments.get(0).first;
+        long oldest = segments.size() == 0 ? Long.MAX_VALUE : segments.get(0).first;
         deletes.forEach((from, to) -> {
             if (to >= oldest) {
                 relevant.add(Math.max(from, oldest), to);
@@ -414,11 +430,16 @@ final class SegmentWriter {
         }
         relevant.normalize();
         relevant.forEach(listed::add);
-        Tail tail = core.tail;
+
         tail.ensure(RecordCodec.HEADER + (long) relevant.encodedMax());
         int body = tail.length + RecordCodec.HEADER;
         int end = relevant.encode(tail.buffer, body);
-        appended(core.codec.encodePlain(
-                tail.buffer, tail.length, RecordCodec.DELETES, core.last, core.checkpointNumber + 1, end - body));
+        appended(codec.encodePlain(
+                tail.buffer,
+                tail.length,
+                RecordCodec.DELETES,
+                totals.last(),
+                progress.checkpointNumber() + 1,
+                end - body));
     }
 }

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
-import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.jetstream.store.SubjectTable;
 import java.io.IOException;
@@ -16,20 +15,21 @@ final class Segments {
     /** The subjects of a segment stay in memory if there are no more than that. */
     private static final int RESIDENT_SUBJECTS = 512;
 
-    private final Disk disk;
-    private final StreamFiles files;
-    private final long asset;
+    private final StoreContext context;
+    private final StoreHealth health;
+    private final DamageLog damage;
     private final SubjectTable table;
+
     private final long indexBytesMax;
     private final List<Segment> list = new ArrayList<>();
     private long loadedBytes;
     private long clock;
     private int latest;
 
-    Segments(Disk disk, StreamFiles files, long asset, SubjectTable table, long indexBytesMax) {
-        this.disk = disk;
-        this.files = files;
-        this.asset = asset;
+    Segments(StoreContext context, StoreHealth health, DamageLog damage, SubjectTable table, long indexBytesMax) {
+        this.context = context;
+        this.health = health;
+        this.damage = damage;
         this.table = table;
         this.indexBytesMax = indexBytesMax;
     }
@@ -121,14 +121,16 @@ final class Segments {
     }
 
     Path path(Segment segment) {
-        return files.segment(segment.first, segment.generation);
+        return context.files().segment(segment.first, segment.generation);
     }
 
     /** The segment's file, open. */
     DiskFile file(Segment segment) throws IOException {
         DiskFile file = segment.file;
         if (file == null) {
-            file = segment.written == 0 ? disk.open(path(segment)) : disk.openExisting(path(segment));
+            file = segment.written == 0
+                    ? context.disk().open(path(segment))
+                    : context.disk().openExisting(path(segment));
             segment.file = file;
         }
         segment.used = ++clock;
@@ -136,7 +138,7 @@ final class Segments {
     }
 
     /** The segment's index, loaded if it is not there. */
-    SegmentIndex index(Segment segment) throws IOException {
+    private SegmentIndex index(Segment segment) throws IOException {
         SegmentIndex index = segment.index;
         if (index == null) {
             index = load(segment).index(table);
@@ -175,7 +177,8 @@ final class Segments {
     private SegmentContents load(Segment segment) throws IOException {
         if (segment.indexed) {
             try {
-                SegmentContents contents = IndexFile.read(disk, files.index(segment.first, segment.generation), asset);
+                SegmentContents contents = IndexFile.read(
+                        context.disk(), context.files().index(segment.first, segment.generation), context.asset());
                 if (contents.fits(segment)) {
                     return contents;
                 }
@@ -192,7 +195,7 @@ final class Segments {
     /** Reads a segment's file as far as it is written. */
     ContentsCollector scan(Segment segment) throws IOException {
         ContentsCollector collector = new ContentsCollector(segment.first);
-        SegmentScan.read(disk, path(segment), segment.written).forEach(collector, true);
+        SegmentScan.read(context.disk(), path(segment), segment.written).forEach(collector, true);
         return collector;
     }
 
@@ -260,5 +263,79 @@ final class Segments {
     void close() {
         list.forEach(this::closeFile);
         list.forEach(segment -> segment.index = null);
+    }
+
+    /** The segment's index; null if it cannot be read, which is reported as damage. */
+    @Nullable
+    SegmentIndex indexOf(Segment segment) {
+        SegmentIndex index = segment.index;
+        if (index != null && !segment.sealed) {
+            return index;
+        }
+        try {
+            return index(segment);
+        } catch (IOException e) {
+            segment.damaged = true;
+            damage.report("Cannot read " + path(segment) + ": " + e);
+            if (context.hasReplicas()) { // opening the store again finds out which messages are missing
+                throw health.failWith(e);
+            }
+            return null;
+        }
+    }
+
+    /** The index of a segment that is about to change. The store fails if it cannot be read. */
+    SegmentIndex indexForChange(Segment segment) {
+        SegmentIndex index = indexOf(segment);
+        if (index == null) {
+            throw health.failWith(new IOException("Cannot remove from " + path(segment) + ", which cannot be read"));
+        }
+        return index;
+    }
+
+    /** What the index file of a sealed segment is to contain. */
+    SegmentContents contents(Segment segment, SegmentIndex index, SequenceRanges deletes) {
+        return SegmentContents.of(segment, index, table, deletes);
+    }
+
+    /** The first live sequence at or after {@code from}, or 0. */
+    long nextLive(long from) {
+        for (int i = numberOf(from); i < list.size(); i++) {
+            long found = list.get(i).nextLive(from);
+            if (found != 0) {
+                return found;
+            }
+        }
+        return 0;
+    }
+
+    /** The last live sequence at or before {@code upTo}, or 0. */
+    long previousLive(long upTo) {
+        int start = Math.min(numberOf(upTo), list.size() - 1);
+        for (int i = start; i >= 0; i--) {
+            long found = list.get(i).first > upTo ? 0 : list.get(i).previousLive(upTo);
+            if (found != 0) {
+                return found;
+            }
+        }
+        return 0;
+    }
+
+    /** The first sequence after a live one that is not live; last + 1 if there is none. */
+    long nextGap(long live) {
+        long sequence = live;
+        for (int i = numberOf(live); i < list.size(); i++) {
+            Segment segment = list.get(i);
+            if (segment.first > sequence) {
+                return sequence;
+            }
+            int entries = segment.entries();
+            int gap = segment.deleted.nextSet((int) (sequence - segment.first), entries);
+            sequence = segment.first + gap;
+            if (gap < entries) {
+                return sequence;
+            }
+        }
+        return sequence;
     }
 }

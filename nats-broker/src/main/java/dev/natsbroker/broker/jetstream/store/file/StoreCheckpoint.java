@@ -3,7 +3,6 @@ package dev.natsbroker.broker.jetstream.store.file;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.disk.DiskFullException;
-import dev.natsbroker.broker.jetstream.journal.JournaledAsset.CheckpointWork;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,12 +23,10 @@ import org.jspecify.annotations.Nullable;
  *       that the next checkpoint will name.
  * </ol>
  */
-final class StoreCheckpoint implements CheckpointWork {
-    /** A file that is replaced as a whole. */
-    record NewFile(Path path, byte[] bytes) {}
+final class StoreCheckpoint {
 
-    private final CheckpointCapture capture;
-    private final StreamCore core;
+    private final StoreContext context;
+    private final StoreHealth health;
 
     final Map<Segment, DiskFile> unforced = new LinkedHashMap<>();
     final List<Segment> indexed = new ArrayList<>();
@@ -70,23 +67,22 @@ final class StoreCheckpoint implements CheckpointWork {
 
     final List<String> troubles = new ArrayList<>();
 
-    StoreCheckpoint(CheckpointCapture capture, StreamCore core) {
-        this.capture = capture;
-        this.core = core;
+    StoreCheckpoint(StoreContext context, StoreHealth health) {
+        this.context = context;
+        this.health = health;
     }
 
-    @Override
-    public void write() throws IOException {
-        if (core.deleted) {
+    void write() throws IOException {
+        if (health.isDeleted()) {
             return;
         }
         try {
-            writeAll(core.context.disk());
+            writeAll(context.disk());
         } catch (DiskFullException e) {
             throw e;
         } catch (IOException e) {
-            if (!core.deleted) {
-                core.writer.fail(e);
+            if (!health.isDeleted()) {
+                health.fail(e);
                 throw e;
             }
         }
@@ -108,7 +104,7 @@ final class StoreCheckpoint implements CheckpointWork {
         }
         boolean newSegments = !unforced.isEmpty() || !indexFiles.isEmpty() || !idParts.isEmpty();
         if (newSegments) {
-            disk.syncDirectory(core.files.messages());
+            disk.syncDirectory(context.files().messages());
         }
         if (noteFile != null) {
             FileFrame.replace(disk, noteFile.path(), noteFile.bytes());
@@ -123,7 +119,7 @@ final class StoreCheckpoint implements CheckpointWork {
         if (checkpointFile != null) {
             FileFrame.replace(disk, checkpointFile.path(), checkpointFile.bytes());
         }
-        disk.syncDirectory(core.files.directory());
+        disk.syncDirectory(context.files().directory());
         writeConsumers(disk);
         cleanUp(disk);
     }
@@ -132,10 +128,10 @@ final class StoreCheckpoint implements CheckpointWork {
     private void writeConsumers(Disk disk) throws IOException {
         for (NewFile file : consumerFiles) {
             FileFrame.replace(disk, file.path(), file.bytes());
-            FileFrame.writeCopy(disk, core.files.consumerCopy(file.path()), file.bytes());
+            FileFrame.writeCopy(disk, context.files().consumerCopy(file.path()), file.bytes());
         }
         if (!consumerFiles.isEmpty()) {
-            disk.syncDirectory(core.files.consumers());
+            disk.syncDirectory(context.files().consumers());
         }
     }
 
@@ -153,24 +149,15 @@ final class StoreCheckpoint implements CheckpointWork {
             disk.delete(path);
         }
         if (!obsoleteConsumers.isEmpty()) {
-            disk.syncDirectory(core.files.consumers());
+            disk.syncDirectory(context.files().consumers());
         }
         for (Map.Entry<Segment, List<Integer>> erasure : erasures.entrySet()) {
             Segment segment = erasure.getKey();
-            MessageRemoval.overwrite(disk, core.files.segment(segment.first, segment.generation), erasure.getValue());
+            MessageRemoval.overwrite(
+                    disk, context.files().segment(segment.first, segment.generation), erasure.getValue());
         }
         for (Compaction compaction : compactions) {
             compaction.run();
         }
-    }
-
-    @Override
-    public void done() {
-        capture.done(this);
-    }
-
-    @Override
-    public void abandoned() {
-        capture.abandoned(this);
     }
 }

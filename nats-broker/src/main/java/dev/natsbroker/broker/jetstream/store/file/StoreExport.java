@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -25,20 +26,49 @@ public final class StoreExport {
 
     private record SmallFile(Function<StreamFiles, Path> path, Supplier<byte[]> bytes) {}
 
-    private final StreamCore core;
-    private final StoreParts parts;
-    private final List<SegmentEntry> segments = new ArrayList<>();
+    private final StoreContext context;
+    private final Executor background;
+    private final Segments segments;
+    private final SegmentWriter writer;
+    private final MessageTotals totals;
+    private final StoreProgress progress;
+    private final DamageLog damage;
+    private final InventoryCheck inventoryCheck;
+    private final StreamDescription description;
+    private final Consumers consumers;
+    private final StreamExtras extras;
+
+    private final List<SegmentEntry> entries = new ArrayList<>();
     private final List<SmallFile> smallFiles = new ArrayList<>();
 
-    StoreExport(StreamCore core, StoreParts parts) {
-        this.core = core;
-        this.parts = parts;
+    StoreExport(
+            StoreContext context,
+            Executor background,
+            Segments segments,
+            SegmentWriter writer,
+            MessageTotals totals,
+            StoreProgress progress,
+            DamageLog damage,
+            InventoryCheck inventoryCheck,
+            StreamDescription description,
+            Consumers consumers,
+            StreamExtras extras) {
+        this.context = context;
+        this.background = background;
+        this.segments = segments;
+        this.writer = writer;
+        this.totals = totals;
+        this.progress = progress;
+        this.damage = damage;
+        this.inventoryCheck = inventoryCheck;
+        this.description = description;
+        this.consumers = consumers;
+        this.extras = extras;
     }
 
     /** Whether erased messages are still in the files. Only a checkpoint of this store overwrites them. */
     public boolean awaitsErasure(boolean isCheckpointing) {
-        return core.erasedAt == Long.MAX_VALUE
-                || isCheckpointing && core.erasedAt > 0 && core.erasedAt >= core.checkpointPosition;
+        return progress.awaitsErasure(isCheckpointing);
     }
 
     /**
@@ -48,57 +78,58 @@ public final class StoreExport {
      * @param meta its configuration
      */
     public Inventory capture(long asset, byte[] meta) throws DiskFullException {
-        core.writer.flush();
-        long number = core.checkpointNumber + 1;
+        writer.flush();
+        long number = progress.checkpointNumber() + 1;
         captureSegments();
-        StreamFile description =
-                new StreamFile(asset, 0, parts.description().get().name(), meta);
+        StreamFile streamFile = new StreamFile(asset, 0, description.get().name(), meta);
         CheckpointFile checkpoint = new CheckpointFile(
-                number, 0, core.last, core.lastTime, parts.consumers().nextId(), segments, new byte[0]);
-        smallFiles.add(new SmallFile(StreamFiles::meta, description::encode));
-        smallFiles.add(new SmallFile(StreamFiles::metaCopy, description::encode));
+                number, 0, totals.last(), totals.lastTime(), consumers.nextId(), entries, new byte[0]);
+        smallFiles.add(new SmallFile(StreamFiles::meta, streamFile::encode));
+        smallFiles.add(new SmallFile(StreamFiles::metaCopy, streamFile::encode));
         smallFiles.add(new SmallFile(StreamFiles::checkpoint, () -> checkpoint.encode(asset)));
         captureLost(asset);
         return new Inventory(number, captureConsumers(asset), captureIds(asset, number), captureNote(asset), extent());
     }
 
     private void captureSegments() {
-        for (Segment each : core.segments.all()) {
+        for (Segment each : segments.all()) {
             if (each.written > 0) {
-                boolean isFinal = each.sealed && each.indexed && !each.unforced && each != core.segments.newest();
-                segments.add(new SegmentEntry(
+                boolean isFinal = each.sealed && each.indexed && !each.unforced && each != segments.newest();
+                entries.add(new SegmentEntry(
                         each.first, each.last, each.lastTime, each.generation, each.written, each.sealed, isFinal));
             }
         }
     }
 
     private void captureLost(long asset) {
-        if (core.damage.sequences().count() > 0) {
-            byte[] lost = core.damage.capture(asset);
-            core.damage.giveBack();
+        if (damage.sequences().count() > 0) {
+            byte[] lost = damage.capture(asset);
+            damage.giveBack();
             smallFiles.add(new SmallFile(StreamFiles::lost, () -> lost));
         }
     }
 
     private List<Integer> captureConsumers(long asset) {
         List<Integer> ids = new ArrayList<>();
-        for (Consumers.Entry entry : parts.consumers().between(1, Integer.MAX_VALUE)) {
-            byte[] bytes =
-                    new ConsumerFile(entry.id, 0, entry.name, entry.meta, entry.state.transferSnapshot()).encode(asset);
-            smallFiles.add(new SmallFile(files -> files.consumer(entry.name), () -> bytes));
-            smallFiles.add(new SmallFile(files -> files.consumerCopy(files.consumer(entry.name)), () -> bytes));
-            ids.add(entry.id);
+        for (Consumers.Entry entry : consumers.between(1, Integer.MAX_VALUE)) {
+            ConsumerFile file = entry.transfer();
+            byte[] bytes = file.encode(asset);
+            smallFiles.add(new SmallFile(files -> files.consumer(file.name()), () -> bytes));
+            smallFiles.add(new SmallFile(files -> files.consumerCopy(files.consumer(file.name())), () -> bytes));
+            ids.add(file.id());
         }
         return ids;
     }
 
     private List<String> captureIds(long asset, long number) {
         List<String> names = new ArrayList<>();
-        DedupeTable table = parts.extras().ids.table;
+        DedupeTable table = extras.ids().table();
         for (long next = table.firstNumber() / IdFiles.PART; next * IdFiles.PART < table.nextNumber(); next++) {
             long part = next;
             IdFiles.NewPart ids = new IdFiles.NewPart(
-                    core.files.ids(part, number), asset, table.entries(part * IdFiles.PART, (part + 1) * IdFiles.PART));
+                    context.files().ids(part, number),
+                    asset,
+                    table.entries(part * IdFiles.PART, (part + 1) * IdFiles.PART));
             if (ids.entries().count() > 0) {
                 smallFiles.add(new SmallFile(files -> files.ids(part, number), ids::encode));
                 names.add(String.valueOf(ids.path().getFileName()));
@@ -108,7 +139,7 @@ public final class StoreExport {
     }
 
     private boolean captureNote(long asset) {
-        byte[] note = parts.extras().note();
+        byte[] note = extras.note();
         if (note.length > 0) {
             smallFiles.add(new SmallFile(StreamFiles::note, () -> FileFrame.of(FileFrame.NOTE, asset, note)));
         }
@@ -116,8 +147,7 @@ public final class StoreExport {
     }
 
     private Inventory.Extent extent() {
-        Inventory.Extent own =
-                Objects.requireNonNull(new InventoryCheck(core, parts).take().extent());
+        Inventory.Extent own = Objects.requireNonNull(inventoryCheck.take().extent());
         return new Inventory.Extent(
                 0,
                 own.first(),
@@ -133,31 +163,31 @@ public final class StoreExport {
 
     /** Fills an empty directory, durably. Waits for the device; fails if a checkpoint of this store has removed a file meanwhile. */
     public void write(Path directory) throws IOException {
-        Disk disk = core.context.disk();
+        Disk disk = context.disk();
         StreamFiles files = new StreamFiles(directory);
         disk.createDirectories(files.messages());
         disk.createDirectories(files.consumers());
         List<SideBySide.Work> works = new ArrayList<>();
-        segments.forEach(segment -> works.add(() -> write(segment, files)));
+        entries.forEach(segment -> works.add(() -> write(segment, files)));
         smallFiles.forEach(small -> works.add(() -> {
             try (DiskFile file = disk.open(small.path.apply(files))) {
                 file.write(ByteBuffer.wrap(small.bytes.get()), 0);
                 file.force();
             }
         }));
-        SideBySide.run(core.context.background(), works);
+        SideBySide.run(background, works);
         files.sync(disk);
     }
 
     /** A segment without an index is copied: a start of this store cuts it back to its last checkpoint. */
     private void write(SegmentEntry segment, StreamFiles files) throws IOException {
-        Disk disk = core.context.disk();
-        Path from = core.files.segment(segment.first(), segment.generation());
+        Disk disk = context.disk();
+        Path from = context.files().segment(segment.first(), segment.generation());
         Path to = files.segment(segment.first(), segment.generation());
         if (!segment.indexed() || !disk.link(from, to)) {
             copy(from, to, segment.length());
         }
-        Path index = core.files.index(segment.first(), segment.generation());
+        Path index = context.files().index(segment.first(), segment.generation());
         Path newIndex = files.index(segment.first(), segment.generation());
         if (segment.indexed() && disk.exists(index) && !disk.link(index, newIndex)) {
             FileFrame.writeCopy(disk, newIndex, disk.read(index));
@@ -166,8 +196,8 @@ public final class StoreExport {
 
     private void copy(Path from, Path to, int length) throws IOException {
         ByteBuffer piece = ByteBuffer.allocate(Math.min(length, COPY_BYTES));
-        try (DiskFile source = core.context.disk().openExisting(from);
-                DiskFile target = core.context.disk().open(to)) {
+        try (DiskFile source = context.disk().openExisting(from);
+                DiskFile target = context.disk().open(to)) {
             for (int at = 0; at < length; at += piece.limit()) {
                 piece.clear().limit(Math.min(length - at, COPY_BYTES));
                 if (source.read(piece, at) < piece.limit()) {

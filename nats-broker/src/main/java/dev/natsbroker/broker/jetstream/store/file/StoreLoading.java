@@ -5,13 +5,44 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** Fills the parts of a store from its files when it is opened. Used by one thread, once. */
-record StoreLoading(StreamCore core, StoreParts parts) {
-    /** Loads a store without replicas. If it was one, what it lacks is lost. */
-    void loadAlone(boolean journalIsWhole) throws IOException {
-        load(journalIsWhole, null);
-        if (!core.missing.isEmpty()) {
-            new StoreRepair(core, parts).giveUp();
-        }
+final class StoreLoading {
+    private final StoreContext context;
+    private final StoreProgress progress;
+    private final DamageLog damage;
+    private final MissingData missing;
+    private final StoreRecovery recovery;
+    private final StreamReplay replay;
+    private final InventoryCheck inventoryCheck;
+    private final StreamDescription description;
+    private final Consumers consumers;
+    private final StreamExtras extras;
+
+    StoreLoading(
+            StoreContext context,
+            StoreProgress progress,
+            DamageLog damage,
+            MissingData missing,
+            StoreRecovery recovery,
+            StreamReplay replay,
+            InventoryCheck inventoryCheck,
+            StreamDescription description,
+            Consumers consumers,
+            StreamExtras extras) {
+        this.context = context;
+        this.progress = progress;
+        this.damage = damage;
+        this.missing = missing;
+        this.recovery = recovery;
+        this.replay = replay;
+        this.inventoryCheck = inventoryCheck;
+        this.description = description;
+        this.consumers = consumers;
+        this.extras = extras;
+    }
+
+    /** Loads a store without replicas. If it had some, the caller gives up what is missing. */
+    void loadAlone() throws IOException {
+        load(null);
     }
 
     /**
@@ -20,33 +51,32 @@ record StoreLoading(StreamCore core, StoreParts parts) {
      * @param expected what a checkpoint has left that is known to have been written to its end, or null
      * @return whether the checkpoint file could be read
      */
-    private boolean load(boolean journalIsWhole, @Nullable Inventory expected) throws IOException {
-        Disk disk = core.context.disk();
-        FoundFiles found = FoundFiles.list(disk, core.files);
+    private boolean load(@Nullable Inventory expected) throws IOException {
+        Disk disk = context.disk();
+        FoundFiles found = FoundFiles.list(disk, context.files());
         loadDamage(found);
-        SegmentSuffix rest = new SegmentSuffix(core, !journalIsWhole);
-        StoreRecovery recovery = new StoreRecovery(core, rest);
+
         CheckpointFile checkpoint = recovery.readCheckpoint();
         if (!isDurable(checkpoint, expected)) {
             // What the checkpoint does not name is removed, so a loss of power must not bring back the one before it.
-            disk.syncDirectory(core.files.directory());
+            disk.syncDirectory(context.files().directory());
         }
         if (checkpoint != null) {
-            core.missing.load(checkpoint.missing());
-        } else if (core.context.log().hasReplicas()) {
-            new OrphanFiles(core, rest, found).cutAfter(expected == null ? null : expected.extent());
+            missing.load(checkpoint.missing());
+        } else if (context.hasReplicas()) {
+            recovery.cutAfter(found, expected == null ? null : expected.extent());
         }
         recovery.load(checkpoint, found);
-        parts.replay().rest(rest);
-        parts.extras().load(found, checkpoint != null);
+
+        extras.load(found, checkpoint != null);
         if (checkpoint != null) {
-            parts.replay().checkpointPosition = checkpoint.position();
-            core.checkpointPosition = checkpoint.position();
-            core.position = checkpoint.position();
-            parts.consumers().nextId(checkpoint.nextConsumer());
+            replay.startAt(checkpoint.position());
+            consumers.nextId(checkpoint.nextConsumer());
         }
-        parts.consumers().load(found);
-        core.dirty |= checkpoint == null || parts.description().isDirty() || !core.damage.isEmpty();
+        consumers.load(found);
+        if (checkpoint == null || description.isDirty() || !damage.isEmpty()) {
+            progress.markDirty();
+        }
         return checkpoint != null;
     }
 
@@ -57,32 +87,34 @@ record StoreLoading(StreamCore core, StoreParts parts) {
      * @param target the checkpoint of another replica from which the log goes on, or null
      */
     void loadReplica(@Nullable Inventory expected, @Nullable Inventory target) throws IOException {
-        boolean hasCheckpoint = load(true, expected);
-        boolean isCutShort = expected == null || core.checkpointNumber > expected.checkpoint();
-        InventoryCheck inventoryCheck = new InventoryCheck(core, parts);
+        boolean hasCheckpoint = load(expected);
+        boolean isCutShort = expected == null || progress.checkpointNumber() > expected.checkpoint();
+
         if (expected != null) {
             inventoryCheck.begin(expected, hasCheckpoint);
         }
-        if (core.missing.lacks(RepairPart.IDS, 1) || expected == null) {
-            parts.extras().ids.table.forgetAll();
-            core.missing.add(RepairPart.IDS, 1, MissingData.ALL);
+        if (missing.lacks(RepairPart.IDS, 1) || expected == null) {
+            extras.ids().table().forgetAll();
+            missing.add(RepairPart.IDS, 1, MissingData.ALL);
         }
         if (target != null) {
             inventoryCheck.skipTo(target);
         }
-        core.dirty |= !core.missing.isEmpty();
+        if (!missing.isEmpty()) {
+            progress.markDirty();
+        }
         if (isCutShort) {
-            core.files.sync(core.context.disk());
+            context.files().sync(context.disk());
         }
     }
 
     private void loadDamage(FoundFiles found) throws IOException {
-        String problem = parts.description().problem();
+        String problem = description.problem();
         if (problem != null) {
-            core.damage.mended(problem);
+            damage.mended(problem);
         }
-        if (found.own().contains(core.files.lost())) {
-            core.damage.load(core.context.disk(), core.files.lost());
+        if (found.own().contains(context.files().lost())) {
+            damage.load(context.disk(), context.files().lost());
         }
     }
 
@@ -91,6 +123,6 @@ record StoreLoading(StreamCore core, StoreParts parts) {
         return checkpoint != null
                 && expected != null
                 && checkpoint.number() == expected.checkpoint()
-                && parts.description().get().position() <= checkpoint.position();
+                && description.get().position() <= checkpoint.position();
     }
 }

@@ -1,23 +1,135 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
-/**
- * The parts of a store that loading and repairing work on.
- *
- * @param description the configuration
- * @param extras the ids of messages and the note
- * @param consumers the consumers
- * @param reading reads messages
- * @param changes appends and purges without logging
- * @param removal removes single messages
- * @param replay applies the log
- * @param checkpoints gathers checkpoints
- */
-record StoreParts(
-        StreamDescription description,
-        StreamExtras extras,
-        Consumers consumers,
-        MessageReading reading,
-        MessageChanges changes,
-        MessageRemoval removal,
-        StreamReplay replay,
-        CheckpointCapture checkpoints) {}
+import dev.natsbroker.broker.jetstream.store.SubjectTable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Wires the parts of a {@link FileStreamStore}, its only user. Each part owns its state and gets its collaborators by name. */
+final class StoreParts {
+    /** The hash seed is random, so that no client can choose subjects that collide. No stored data depends on it. */
+    final SubjectTable table = new SubjectTable(ThreadLocalRandom.current().nextLong());
+
+    final PayloadCompression compression = new PayloadCompression();
+    final MissingData missing = new MissingData();
+    final StoreContext context;
+    final StreamDescription description;
+    final StoreProgress progress;
+    final DamageLog damage;
+    final SegmentReader reader;
+    final StoreHealth health;
+    final JournalEntries entries;
+    final Segments segments;
+    final MessageTotals totals;
+    final SegmentWriter writer;
+    final StoreLifecycle lifecycle;
+    final SubjectSearch search;
+    final MessageRemoval removal;
+    final MessageReading reading;
+    final LoggedChanges logged;
+    final LoggedPurges purges;
+    final Consumers consumers;
+    final StreamExtras extras;
+    final SegmentCapture segmentCapture;
+    final CheckpointCapture checkpoints;
+    final StreamReplay replay;
+    private final MessageChanges changes;
+    private final HeldEntries held;
+    private final SegmentSuffix rest;
+    private final Executor background;
+
+    /** @param journalIsWhole whether the journal has every entry since the last checkpoint */
+    StoreParts(
+            FileStoreContext shared,
+            StreamFiles files,
+            StreamDescription description,
+            ConsumerStates states,
+            boolean journalIsWhole) {
+        FileStoreOptions options = shared.options();
+        this.description = description;
+        background = shared.background();
+        context = new StoreContext(
+                shared.disk(), shared.log(), files, description.get().asset());
+        progress = new StoreProgress(description.get().position());
+        damage = new DamageLog(context.hasReplicas() ? missing : null);
+        rest = new SegmentSuffix(context, !journalIsWhole);
+        health = new StoreHealth(context);
+        entries = new JournalEntries(context, progress);
+        segments = new Segments(context, health, damage, table, options.indexBytesMax());
+        totals = new MessageTotals(segments);
+        Tail tail = new Tail(options.tailBytes());
+        reader = new SegmentReader(new RecordCodec(), segments, context.asset(), tail);
+        writer = new SegmentWriter(context, options, health, segments, tail, reader, totals, progress);
+        lifecycle = new StoreLifecycle(context, background, health, segments, reader, writer, compression);
+        search = new SubjectSearch(table, segments, totals);
+        removal = new MessageRemoval(context, table, segments, writer, totals, progress, damage, search);
+        changes = new MessageChanges(table, segments, writer, totals, progress, damage, search, removal);
+        reading = new MessageReading(table, segments, reader, compression, totals, missing, removal);
+        logged = new LoggedChanges(
+                context, health, entries, segments, writer, compression, totals, progress, changes, removal);
+        purges = new LoggedPurges(health, entries, table, segments, writer, totals, progress, search, changes);
+        consumers = new Consumers(context, health, entries, progress, damage, missing, states);
+        extras = new StreamExtras(context, health, entries, progress, damage, missing);
+        segmentCapture =
+                new SegmentCapture(context, options, segments, reader, writer, totals, progress, damage, removal);
+        checkpoints = new CheckpointCapture(
+                context, health, totals, progress, damage, missing, segmentCapture, description, consumers, extras);
+        held = new HeldEntries(progress, missing);
+        replay = new StreamReplay(totals, progress, damage, changes, description, consumers, extras, held, rest);
+    }
+
+    /** The parts for an existing directory, of which only the description is read. */
+    static StoreParts describedIn(
+            FileStoreContext shared, Path directory, ConsumerStates states, boolean journalIsWhole) throws IOException {
+        StreamFiles files = new StreamFiles(directory);
+        return new StoreParts(shared, files, StreamDescription.read(shared.disk(), files), states, journalIsWhole);
+    }
+
+    StoreLoading loading() {
+        SegmentLosses losses = new SegmentLosses(context, segments, totals, progress, damage, missing);
+        StoreRecovery recovery =
+                new StoreRecovery(context, segments, writer, totals, progress, damage, losses, rest, table);
+        return new StoreLoading(
+                context, progress, damage, missing, recovery, replay, inventoryCheck(), description, consumers, extras);
+    }
+
+    InventoryCheck inventoryCheck() {
+        return new InventoryCheck(context, segments, writer, totals, progress, damage, missing, consumers, extras);
+    }
+
+    StoreExport export() {
+        return new StoreExport(
+                context,
+                background,
+                segments,
+                writer,
+                totals,
+                progress,
+                damage,
+                inventoryCheck(),
+                description,
+                consumers,
+                extras);
+    }
+
+    StoreRepair repair() {
+        RepairSource source =
+                new RepairSource(segments, totals, damage, missing, reading, description, consumers, extras);
+        SegmentPatches patches =
+                new SegmentPatches(context, table, segments, reader, writer, totals, progress, missing, removal);
+        MessageRepair messageRepair =
+                new MessageRepair(segments, writer, totals, damage, missing, changes, removal, patches);
+        return new StoreRepair(
+                progress,
+                missing,
+                source,
+                messageRepair,
+                held,
+                changes,
+                segmentCapture,
+                description,
+                consumers,
+                extras);
+    }
+}

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.jetstream.store.SubjectTable;
 import dev.natsbroker.broker.jetstream.store.file.CheckpointFile.SegmentEntry;
 import dev.natsbroker.broker.jetstream.store.file.StreamFiles.SegmentName;
 import java.io.IOException;
@@ -21,11 +22,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Goes from the newest segment to the oldest: what is deleted in a segment, newer ones tell. Used by one thread, once.
  */
 final class StoreRecovery {
-    private final StreamCore core;
-    private final Disk disk;
-    private final TableLoader loader;
+    private final StoreContext context;
+    private final Segments segments;
+    private final SegmentWriter writer;
+    private final MessageTotals totals;
+    private final StoreProgress progress;
+    private final DamageLog damage;
     private final SegmentLosses losses;
     private final SegmentSuffix rest;
+    private final Disk disk;
+    private final SubjectTable table;
+    private final TableLoader loader;
 
     /** All segments that should be there, oldest first. */
     private final List<Segment> expected = new ArrayList<>();
@@ -36,26 +43,39 @@ final class StoreRecovery {
     private long highestNumber;
     private boolean complete = true;
 
-    /** @param rest keeps what segments hold beyond the checkpoint, if the journal is damaged */
-    StoreRecovery(StreamCore core, SegmentSuffix rest) {
-        this.core = core;
+    StoreRecovery(
+            StoreContext context,
+            Segments segments,
+            SegmentWriter writer,
+            MessageTotals totals,
+            StoreProgress progress,
+            DamageLog damage,
+            SegmentLosses losses,
+            SegmentSuffix rest,
+            SubjectTable table) {
+        this.context = context;
+        this.segments = segments;
+        this.writer = writer;
+        this.totals = totals;
+        this.progress = progress;
+        this.damage = damage;
+        this.losses = losses;
         this.rest = rest;
-        this.losses = new SegmentLosses(core);
-        this.disk = core.context.disk();
-        this.loader = new TableLoader(core.table);
+        this.disk = context.disk();
+        this.table = table;
+        this.loader = new TableLoader(table);
     }
 
     /** Loads the segments that {@code checkpoint} names, or all if there is none. */
     void load(@Nullable CheckpointFile checkpoint, FoundFiles found) throws IOException {
-        OrphanFiles leftovers = new OrphanFiles(core, rest, found);
+        OrphanFiles leftovers = new OrphanFiles(context, damage, rest, found);
         leftovers.removeUnfinished();
         List<SegmentEntry> entries = checkpoint != null ? checkpoint.segments() : entriesOfFiles();
         complete = checkpoint != null;
         if (checkpoint != null) {
             leftovers.removeUnnamed(checkpoint);
-            core.last = checkpoint.last();
-            core.lastTime = checkpoint.lastTime();
-            core.checkpointNumber = checkpoint.number();
+            totals.advanceTo(checkpoint.last(), checkpoint.lastTime());
+            progress.continueAfter(checkpoint.number());
         }
         entries.forEach(entry -> expected.add(expect(entry)));
         for (int i = entries.size() - 1; i >= 0; i--) {
@@ -64,13 +84,18 @@ final class StoreRecovery {
         finish();
     }
 
+    /** See {@link OrphanFiles#cutAfter}. */
+    void cutAfter(FoundFiles found, Inventory.@Nullable Extent end) throws IOException {
+        new OrphanFiles(context, damage, rest, found).cutAfter(end);
+    }
+
     /** The last checkpoint, or null if there is none to be trusted. */
     @Nullable
     CheckpointFile readCheckpoint() throws IOException {
         try {
-            return CheckpointFile.read(disk, core.files.checkpoint(), core.asset);
+            return CheckpointFile.read(disk, context.files().checkpoint(), context.asset());
         } catch (DamagedFileException | NoSuchFileException e) {
-            core.damage.mended("The checkpoint file cannot be used (" + e.getMessage()
+            damage.mended("The checkpoint file cannot be used (" + e.getMessage()
                     + "): all segments are read, and the whole journal is replayed");
             return null;
         }
@@ -79,7 +104,7 @@ final class StoreRecovery {
     /** The segments that lie there, each in its highest generation. */
     private List<SegmentEntry> entriesOfFiles() throws IOException {
         TreeMap<Long, Integer> found = new TreeMap<>();
-        for (Path path : disk.list(core.files.messages())) {
+        for (Path path : disk.list(context.files().messages())) {
             SegmentName name = StreamFiles.segmentName(path);
             if (name != null) {
                 found.merge(name.first(), name.generation(), Math::max);
@@ -104,10 +129,10 @@ final class StoreRecovery {
         Segment segment = expected.get(number);
         boolean newest = number == expected.size() - 1;
         SegmentContents contents;
-        try (DiskFile file = disk.openExisting(core.segments.path(segment))) {
+        try (DiskFile file = disk.openExisting(segments.path(segment))) {
             contents = contentsOf(segment, file, entry, newest);
         } catch (NoSuchFileException | DamagedFileException e) {
-            FileFrame.putAside(disk, core.segments.path(segment));
+            FileFrame.putAside(disk, segments.path(segment));
             lose(segment, entry, newest, String.valueOf(e.getMessage()));
             return;
         }
@@ -119,23 +144,21 @@ final class StoreRecovery {
         contents.deletes().forEach(this::markDeleted);
         if (segment.indexed && contents.lacksNames(segment.deleted)) { // the index is younger than the checkpoint
             segment.indexed = false;
-            contents = scan(segment, entry, SegmentScan.read(disk, core.segments.path(segment), segment.written));
+            contents = scan(segment, entry, SegmentScan.read(disk, segments.path(segment), segment.written));
         }
         losses.note(segment);
-        segment.awaitsCheckpoint =
-                core.context.log().hasReplicas() && entry.indexed() && !segment.indexed && segment.damaged;
+        segment.awaitsCheckpoint = context.hasReplicas() && entry.indexed() && !segment.indexed && segment.damaged;
         losses.leaveOutKnown(segment, contents);
         contents.count(segment, loader);
-        core.messages += segment.messages;
-        core.bytes += segment.bytes;
-        core.segments.addOldest(segment);
+        totals.restored(segment.messages, segment.bytes);
+        segments.addOldest(segment);
         if (newest && (!complete || !segment.sealed)) {
             // what follows a damaged place goes into a file of its own
             segment.sealed = segment.damaged;
         }
         if (newest || !segment.indexed) {
             segment.listed = contents.deletes();
-            core.segments.attach(segment, contents.index(core.table));
+            segments.attach(segment, contents.index(table));
         }
     }
 
@@ -150,16 +173,16 @@ final class StoreRecovery {
 
     /** A replica asks the others: the copy cannot tell a message that was missing from one that was deleted. */
     private SequenceRanges copyOfDeletions() throws IOException {
-        return core.context.log().hasReplicas()
+        return context.hasReplicas()
                 ? new SequenceRanges()
-                : DeletionsCopy.read(disk, core.files.deletions());
+                : DeletionsCopy.read(disk, context.files().deletions());
     }
 
     private SegmentContents contentsOf(Segment segment, DiskFile file, SegmentEntry entry, boolean newest)
             throws IOException {
-        Path path = core.segments.path(segment);
+        Path path = segments.path(segment);
         SegmentHeader header = SegmentHeader.read(file, path);
-        if (header != null && !core.owns(header.asset())) {
+        if (header != null && !context.owns(header.asset())) {
             throw new DamagedFileException(path + " belongs to stream number " + header.asset());
         }
         long size = file.size();
@@ -190,22 +213,22 @@ final class StoreRecovery {
 
     /** All that a header says is known from elsewhere; only a file without any record may be something else. */
     private void mendHeader(Segment segment, DiskFile file, SegmentContents found) throws IOException {
-        Path path = core.segments.path(segment);
+        Path path = segments.path(segment);
         if (found.entries() == 0 && found.deletes().isEmpty()) {
             throw new DamagedFileException("The start of " + path + " is damaged, and no record can be read");
         }
         byte[] header = new byte[SegmentHeader.SIZE];
-        new SegmentHeader(core.asset, segment.first, segment.generation, 0).put(header, 0);
+        new SegmentHeader(context.asset(), segment.first, segment.generation, 0).put(header, 0);
         file.write(ByteBuffer.wrap(header), 0);
         file.force();
-        core.damage.mended("The header of " + path + " was damaged and is rewritten");
+        damage.mended("The header of " + path + " was damaged and is rewritten");
     }
 
     /** What the segment's index file says, or null if there is none that fits: it is derived data. */
     private @Nullable SegmentContents indexOf(Segment segment) throws IOException {
         try {
             SegmentContents contents =
-                    IndexFile.read(disk, core.files.index(segment.first, segment.generation), core.asset);
+                    IndexFile.read(disk, context.files().index(segment.first, segment.generation), context.asset());
             return contents.fits(segment) ? contents : null;
         } catch (DamagedFileException | NoSuchFileException e) {
             return null;
@@ -221,9 +244,8 @@ final class StoreRecovery {
         segment.length = complete ? Math.min(segment.written, scan.length()) : end;
         segment.written = segment.length;
         highestNumber = Math.max(highestNumber, collector.highestNumber());
-        if (collector.streamLast() > core.last) {
-            core.last = collector.streamLast();
-            core.lastTime = collector.streamLastTime();
+        if (collector.streamLast() > totals.last()) {
+            totals.advanceTo(collector.streamLast(), collector.streamLastTime());
         }
         losses.found(collector.damage(entry.last()));
         return collector.contents(segment.generation, segment.length);
@@ -259,28 +281,28 @@ final class StoreRecovery {
 
     private void finish() throws IOException {
         if (!complete) {
-            core.checkpointNumber = highestNumber;
+            progress.continueAfter(highestNumber);
         }
-        Segment newest = core.segments.newest();
+        Segment newest = segments.newest();
         if (newest != null) {
-            core.last = Math.max(core.last, newest.last);
-            core.lastTime = core.lastTime == 0 ? newest.lastTime : core.lastTime;
+            totals.advanceTo(
+                    Math.max(totals.last(), newest.last), totals.lastTime() == 0 ? newest.lastTime : totals.lastTime());
             SequenceRanges listed = newest.listed;
-            core.writer.resume(newest, listed == null ? new SequenceRanges() : listed);
+            writer.resume(newest, listed == null ? new SequenceRanges() : listed);
             if (!complete && !newest.sealed) {
-                core.segments.file(newest).truncate(newest.written);
+                segments.file(newest).truncate(newest.written);
             }
         }
-        if (newest != null && newest.sealed && newest.first > core.last) {
-            core.writer.replaceEmpty(newest);
-            orphaned.forEach(core.writer::deleted);
+        if (newest != null && newest.sealed && newest.first > totals.last()) {
+            writer.replaceEmpty(newest);
+            orphaned.forEach(writer::deleted);
         } else if (!orphaned.isEmpty() && newest != null) {
             if (newest.sealed) {
-                core.writer.roll(core.last + 1);
-                core.writer.noteLast();
+                writer.roll(totals.last() + 1);
+                writer.noteLast();
             }
-            orphaned.forEach(core.writer::deleted);
+            orphaned.forEach(writer::deleted);
         }
-        core.first = core.messages > 0 ? core.nextLive(1) : core.last == 0 ? 0 : core.last + 1;
+        totals.findFirst();
     }
 }

@@ -23,14 +23,38 @@ public final class StoreRepair {
 
     private static final int CONSUMER_ITEMS = 4;
 
-    private final StreamCore core;
-    private final StoreParts parts;
+    private final StoreProgress progress;
     private final MissingData missing;
+    private final RepairSource source;
+    private final MessageRepair messageRepair;
+    private final HeldEntries held;
+    private final MessageChanges changes;
+    private final SegmentCapture segmentCapture;
+    private final StreamDescription description;
+    private final Consumers consumers;
+    private final StreamExtras extras;
 
-    StoreRepair(StreamCore core, StoreParts parts) {
-        this.core = core;
-        this.parts = parts;
-        this.missing = core.missing;
+    StoreRepair(
+            StoreProgress progress,
+            MissingData missing,
+            RepairSource source,
+            MessageRepair messageRepair,
+            HeldEntries held,
+            MessageChanges changes,
+            SegmentCapture segmentCapture,
+            StreamDescription description,
+            Consumers consumers,
+            StreamExtras extras) {
+        this.progress = progress;
+        this.missing = missing;
+        this.source = source;
+        this.messageRepair = messageRepair;
+        this.held = held;
+        this.changes = changes;
+        this.segmentCapture = segmentCapture;
+        this.description = description;
+        this.consumers = consumers;
+        this.extras = extras;
     }
 
     /** How many messages are missing, at most; any thread may ask. */
@@ -48,25 +72,14 @@ public final class StoreRepair {
         return missing.revision();
     }
 
-    /** Reads all messages, so that any damage is found. Waits for the device. */
+    /** Reads all messages to detect damage. Blocks on the disk. */
     public void scrub() {
-        for (long next = core.nextLive(1); next != 0; next = core.nextLive(next + 1)) {
-            parts.reading().copyOfRecord(next);
-        }
+        source.scrub();
     }
 
     /** The answer to another replica; the store has applied the log up to {@code position}. */
     public RepairPage answer(RepairRequest request, long position) {
-        RepairSource source = new RepairSource(core, parts.reading(), request);
-        long end = switch (request.part()) {
-            case DESCRIPTION ->
-                source.addDescription(
-                        parts.description().get().meta(), parts.extras().note());
-            case CONSUMERS -> source.addConsumers(parts.consumers());
-            case IDS -> source.addIds(parts.extras().ids.table);
-            case DELETIONS, MESSAGES -> source.addMessages();
-        };
-        return source.page(position, end);
+        return source.answer(request, position);
     }
 
     /**
@@ -79,7 +92,7 @@ public final class StoreRepair {
             long next = numbers.next(part == first ? from : 1);
             // Ids stand in the order of their sequences, so that none can be passed over.
             if (next != 0 && (part != RepairPart.IDS || next == numbers.next(1))) {
-                parts.replay().held.await(part);
+                held.await(part);
                 return new RepairRequest(part, next, numbers.endOf(next), bytesMax);
             }
         }
@@ -88,31 +101,28 @@ public final class StoreRepair {
 
     /** The last request gets no answer. */
     public void cancel() {
-        parts.replay().held.await(null);
+        held.await(null);
     }
 
     /** Takes the pages that follow each other from the beginning of a request on, once the store has applied the log as far as they have. */
     public Work begin(RepairRequest request, List<RepairPage> pages) {
-        core.dirty = true;
+        progress.markDirty();
         if (request.part().compareTo(RepairPart.DELETIONS) < 0) {
             return () -> take(request, pages);
         }
-        MessageRepair messages = new MessageRepair(core, parts.changes(), parts.removal(), pages);
+        MessageRepair.Batch batch = messageRepair.plan(pages);
         return new Work() {
             @Override
             public void write() throws IOException {
-                messages.write();
+                batch.write();
             }
 
             @Override
             public void done() {
-                parts.checkpoints().forget(messages.install(request.from(), pages));
-                parts.replay()
-                        .held
-                        .release(
-                                0,
-                                (type, bytes, offset, length, position) ->
-                                        parts.changes().replay(type, bytes, offset, length, false));
+                segmentCapture.forget(messageRepair.install(batch, request.from(), pages));
+                held.release(
+                        0,
+                        (type, bytes, offset, length, position) -> changes.replay(type, bytes, offset, length, false));
             }
         };
     }
@@ -127,23 +137,23 @@ public final class StoreRepair {
             }
             from = page.end() + 1;
         }
-        parts.replay().held.release(pages.get(0).position(), this::applyAgain);
+        held.release(pages.get(0).position(), this::applyAgain);
     }
 
     /** Each part passes over what it has already, or still lacks. */
     private void applyAgain(byte type, byte[] bytes, int offset, int length, long position) {
         switch (type) {
-            case JournalEntries.STREAM_UPDATE -> parts.description().update(bytes, position);
+            case JournalEntries.STREAM_UPDATE -> description.update(bytes, position);
             case JournalEntries.CONSUMER_UPDATE, JournalEntries.CONSUMER_EFFECT ->
-                parts.consumers().replay(type, bytes, offset, length, position);
-            default -> parts.extras().replay(type, bytes, offset, length);
+                consumers.replay(type, bytes, offset, length, position);
+            default -> extras.replay(type, bytes, offset, length);
         }
     }
 
     private void takeDescription(RepairPage page) {
         if (page.unknown.count() == 0) {
-            parts.description().replace(page.items.get(0), page.position());
-            parts.extras().take(page.items.get(1));
+            description.replace(page.items.get(0), page.position());
+            extras.take(page.items.get(1));
             missing.remove(RepairPart.DESCRIPTION, 1, 1);
         }
     }
@@ -152,14 +162,13 @@ public final class StoreRepair {
         SequenceSet known = new SequenceSet();
         missing.of(RepairPart.CONSUMERS).forEach(from, page.end(), known::add);
         page.unknown.forEach(known::remove);
-        parts.consumers().dropIf(known::contains);
+        consumers.dropIf(known::contains);
         for (int i = 0; i < page.items.size(); i += CONSUMER_ITEMS) {
             int id = Bytes.getInt(page.items.get(i), 0);
             if (known.contains(id)) {
                 String name = new String(page.items.get(i + 1), StandardCharsets.UTF_8);
-                parts.consumers()
-                        .restore(new ConsumerFile(
-                                id, page.position(), name, page.items.get(i + 2), page.items.get(i + 3)));
+                consumers.restore(
+                        new ConsumerFile(id, page.position(), name, page.items.get(i + 2), page.items.get(i + 3)));
             }
         }
         known.forEach((first, last) -> missing.remove(RepairPart.CONSUMERS, first, last));
@@ -168,8 +177,7 @@ public final class StoreRepair {
     private void takeIds(long from, RepairPage page) {
         if (page.unknown.count() == 0 && missing.of(RepairPart.IDS).next(1) == from) {
             int at = 2 * Long.BYTES;
-            page.items.forEach(item -> parts.extras()
-                    .ids
+            page.items.forEach(item -> extras.ids()
                     .replay(item, at, item.length - at, Bytes.getLong(item, 0), Bytes.getLong(item, Long.BYTES)));
             missing.remove(RepairPart.IDS, from, page.end());
         }
@@ -179,14 +187,14 @@ public final class StoreRepair {
     public boolean giveUp() {
         boolean isLoss = Arrays.stream(RepairPart.values())
                 .anyMatch(part -> part != RepairPart.DELETIONS && missing.lacks(part));
-        new MessageRepair(core, parts.changes(), parts.removal(), List.of()).giveUp(1, MissingData.ALL);
+        messageRepair.giveUp(1, MissingData.ALL);
         if (missing.lacks(RepairPart.IDS)) {
-            parts.extras().ids.readAgain();
+            extras.ids().readAgain();
         }
         for (RepairPart part : RepairPart.values()) {
             missing.remove(part, 1, MissingData.ALL);
         }
-        core.dirty = true;
+        progress.markDirty();
         return isLoss;
     }
 }

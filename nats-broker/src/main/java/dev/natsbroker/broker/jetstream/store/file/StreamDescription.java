@@ -88,17 +88,17 @@ final class StreamDescription {
         }
     }
 
-    void capture(StoreCheckpoint work) {
-        if (dirty) {
-            byte[] bytes = file.encode();
-            work.streamFiles = List.of(
-                    new StoreCheckpoint.NewFile(files.meta(), bytes),
-                    new StoreCheckpoint.NewFile(files.metaCopy(), bytes));
-            dirty = false;
+    /** Both files if the description has changed; {@link #giveBack} if they were not written. */
+    List<NewFile> capture() {
+        if (!dirty) {
+            return List.of();
         }
+        byte[] bytes = file.encode();
+        dirty = false;
+        return List.of(new NewFile(files.meta(), bytes), new NewFile(files.metaCopy(), bytes));
     }
 
-    void abandoned(StoreCheckpoint work) {
-        dirty |= !work.streamFiles.isEmpty();
+    void giveBack(List<NewFile> captured) {
+        dirty |= !captured.isEmpty();
     }
 }

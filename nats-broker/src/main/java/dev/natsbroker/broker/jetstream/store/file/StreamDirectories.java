@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Executor;
 
 /** The directories of an account's streams. */
 public final class StreamDirectories {
@@ -119,9 +120,10 @@ public final class StreamDirectories {
     }
 
     /** Takes a stream out of sight at once and durably, and removes its files later. */
-    static void trash(FileStoreContext context, StreamFiles files, long asset) {
+    static void trash(StoreContext context, Executor background) {
         Disk disk = context.disk();
-        Path trash = files.trash(asset);
+        StreamFiles files = context.files();
+        Path trash = files.trash(context.asset());
         try {
             disk.move(files.directory(), trash);
             Path parent = trash.getParent();
@@ -131,7 +133,7 @@ public final class StreamDirectories {
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot delete the stream in " + files.directory(), e);
         }
-        context.background().execute(() -> {
+        background.execute(() -> {
             try {
                 remove(disk, trash);
             } catch (IOException e) {

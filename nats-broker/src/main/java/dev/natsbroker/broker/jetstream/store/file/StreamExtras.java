@@ -5,19 +5,34 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
-/** What a stream remembers beside its messages: their ids, and a note of its own. Logged like all changes. Owned by the stream's lane. */
+/** The message ids and the note of a stream. Their changes are logged like all others. Owned by the stream's lane. */
 final class StreamExtras {
-    final IdFiles ids;
-    private final StreamCore core;
+    private final IdFiles ids;
+    private final StoreContext context;
+    private final StoreHealth health;
     private final JournalEntries entries;
+    private final StoreProgress progress;
+    private final DamageLog damage;
+    private final MissingData missing;
     private byte[] note = {};
     private boolean noteDirty;
 
-    StreamExtras(StreamCore core, JournalEntries entries) {
-        this.core = core;
+    StreamExtras(
+            StoreContext context,
+            StoreHealth health,
+            JournalEntries entries,
+            StoreProgress progress,
+            DamageLog damage,
+            MissingData missing) {
+        this.context = context;
+        this.health = health;
         this.entries = entries;
-        this.ids = new IdFiles(core.files, core.asset, core.damage);
+        this.progress = progress;
+        this.damage = damage;
+        this.missing = missing;
+        this.ids = new IdFiles(context.files(), context.asset(), damage);
     }
 
     /**
@@ -26,19 +41,19 @@ final class StreamExtras {
      * @param checkpointed whether that is known; else the newest files count
      */
     void load(FoundFiles found, boolean checkpointed) throws IOException {
-        Disk disk = core.context.disk();
-        long highest = ids.load(disk, found.messages(), checkpointed ? core.checkpointNumber : Long.MAX_VALUE);
+        Disk disk = context.disk();
+        long highest = ids.load(disk, found.messages(), checkpointed ? progress.checkpointNumber() : Long.MAX_VALUE);
         if (!checkpointed) {
-            core.checkpointNumber = Math.max(core.checkpointNumber, highest); // the next one has to be newer
+            progress.continueAfter(highest); // the next one has to be newer
         }
-        Path path = core.files.note();
+        Path path = context.files().note();
         if (found.own().contains(path)) {
             try {
                 FileFrame frame = FileFrame.read(disk, path, FileFrame.NOTE);
                 note = Arrays.copyOfRange(frame.bytes(), FileFrame.BODY, frame.end());
             } catch (DamagedFileException | NoSuchFileException e) {
                 FileFrame.putAside(disk, path);
-                core.damage.report(
+                damage.report(
                         RepairPart.DESCRIPTION,
                         "Ages of messages may be wrong if the clock was set: " + e.getMessage());
             }
@@ -47,7 +62,7 @@ final class StreamExtras {
 
     /** Takes what an entry of the journal says of ids and notes; returns whether that was all that it says. */
     boolean replay(byte type, byte[] bytes, int offset, int length) {
-        boolean takesIds = !core.missing.lacks(RepairPart.IDS); // else older ones have to come first
+        boolean takesIds = !missing.lacks(RepairPart.IDS); // else older ones have to come first
         if (type == JournalEntries.APPEND && takesIds) {
             ids.replay(bytes, offset);
         } else if (type == JournalEntries.MESSAGE_ID && takesIds) {
@@ -60,14 +75,14 @@ final class StreamExtras {
     }
 
     void logId(byte[] id, int offset, int length, long sequence, long date) {
-        core.writer.ensureAlive();
-        core.position = entries.messageId(id, offset, length, sequence, date);
-        core.dirty = true;
+        health.ensureAlive();
+        entries.messageId(id, offset, length, sequence, date);
+        progress.markDirty();
     }
 
     void note(byte[] bytes) {
-        core.writer.ensureAlive();
-        core.position = entries.note(bytes);
+        health.ensureAlive();
+        entries.note(bytes);
         take(bytes.clone());
     }
 
@@ -75,24 +90,29 @@ final class StreamExtras {
     void take(byte[] bytes) {
         note = bytes;
         noteDirty = true;
-        core.dirty = true;
+        progress.markDirty();
     }
 
     byte[] note() {
         return note.clone();
     }
 
-    void capture(StoreCheckpoint work) {
-        work.idParts = ids.capture(core.checkpointNumber, work.obsolete);
-        if (noteDirty) {
-            work.noteFile =
-                    new StoreCheckpoint.NewFile(core.files.note(), FileFrame.of(FileFrame.NOTE, core.asset, note));
-            noteDirty = false;
+    /** The file of the note if that has changed; {@link #giveBackNote} if it was not written. */
+    @Nullable
+    NewFile captureNote() {
+        if (!noteDirty) {
+            return null;
         }
+        NewFile file = new NewFile(context.files().note(), FileFrame.of(FileFrame.NOTE, context.asset(), note));
+        noteDirty = false;
+        return file;
     }
 
-    void abandoned(StoreCheckpoint work) {
-        ids.giveBack(work.idParts);
-        noteDirty |= work.noteFile != null;
+    void giveBackNote() {
+        noteDirty = true;
+    }
+
+    IdFiles ids() {
+        return ids;
     }
 }

@@ -12,24 +12,23 @@ import java.util.List;
  * beyond the checkpoint; what is in neither place is noted as lost. Owned by the recovering thread.
  */
 final class StreamReplay {
-    /** Takes a later configuration. */
-    interface Description {
-        void take(byte[] meta, long position);
-    }
 
     /** A file of the journal has space for fewer messages. */
     private static final int MISSING_MAX = 1 << 21;
 
-    private final StreamCore core;
+    private final MessageTotals totals;
+    private final StoreProgress progress;
+    private final DamageLog damage;
     private final MessageChanges changes;
-    private final StreamExtras extras;
+    private final StreamDescription description;
     private final Consumers consumers;
-    private final Description description;
+    private final StreamExtras extras;
+    private final HeldEntries held;
+    private final SegmentSuffix rest;
+    private final RecordCodec codec = new RecordCodec();
     private final GroupReplay groups = new GroupReplay(this::apply);
     private final UnframedEntries loose = new UnframedEntries(groups);
-    private SegmentSuffix rest;
 
-    final HeldEntries held;
     /** Entries in a damaged piece that may be changes of this stream, and are not proven intact. */
     private int doubtful;
     /** How many messages may be missing at the end: one that follows the last proves that there was none. */
@@ -38,26 +37,40 @@ final class StreamReplay {
     private boolean hasAppended;
 
     /** Entries of the journal up to here are contained; those of consumers have positions of their own. */
-    long checkpointPosition;
+    private long checkpointPosition;
 
     StreamReplay(
-            StreamCore core,
+            MessageTotals totals,
+            StoreProgress progress,
+            DamageLog damage,
             MessageChanges changes,
-            StreamExtras extras,
+            StreamDescription description,
             Consumers consumers,
-            Description description) {
-        this.core = core;
+            StreamExtras extras,
+            HeldEntries held,
+            SegmentSuffix rest) {
+        this.totals = totals;
+        this.progress = progress;
+        this.damage = damage;
         this.changes = changes;
-        this.extras = extras;
-        this.consumers = consumers;
         this.description = description;
-        this.rest = new SegmentSuffix(core, false);
-        this.held = new HeldEntries(core);
+        this.consumers = consumers;
+        this.extras = extras;
+        this.held = held;
+        this.rest = rest;
     }
 
-    /** Where to look for messages that the journal lacks. */
-    void rest(SegmentSuffix found) {
-        rest = found;
+    /** Starts after the checkpoint that was just loaded or created. */
+    void startAt(long position) {
+        checkpointPosition = position;
+        progress.startAt(position);
+    }
+
+    /** No position in the files is higher, including those of consumers. */
+    long highestPosition() {
+        return Math.max(
+                Math.max(progress.position(), checkpointPosition),
+                Math.max(description.get().position(), consumers.highestPosition()));
     }
 
     /** Takes an intact entry. */
@@ -67,24 +80,24 @@ final class StreamReplay {
 
     private void apply(byte type, byte[] bytes, int offset, int length, long position) {
         boolean isNew = position > checkpointPosition;
-        if (!core.missing.isEmpty()) {
-            held.observe(type, bytes, offset, length, position);
-        }
+        held.observe(type, bytes, offset, length, position);
         if (isNew && type == JournalEntries.APPEND) {
             fill(RecordCodec.sequence(bytes, offset) - 1, position);
             missingAtEnd = 0;
             hasAppended = true;
         }
         if (isNew && extras.replay(type, bytes, offset, length)) {
-            core.position = position;
+            progress.advanceTo(position);
         } else if (type == JournalEntries.MESSAGE_ID || type == JournalEntries.NOTE) {
             return; // the checkpoint has it
         } else if (type >= JournalEntries.CONSUMER_CREATE) {
             consumers.replay(type, bytes, offset, length, position);
         } else if (type == JournalEntries.STREAM_UPDATE) {
-            description.take(Arrays.copyOfRange(bytes, offset, offset + length), position);
+            if (description.update(Arrays.copyOfRange(bytes, offset, offset + length), position)) {
+                progress.markDirty();
+            }
         } else if (changes.replay(type, bytes, offset, length, !isNew)) {
-            core.position = position;
+            progress.advanceTo(position);
         }
     }
 
@@ -103,14 +116,14 @@ final class StreamReplay {
                 position,
                 checkpointPosition + 1); // nobody knows it exactly, and a message changes nothing the second time
         boolean isRecord = isRecord(type, bytes, offset, length);
-        if (isRecord && core.codec.isIntact(bytes, offset, offset + length)) {
-            if (RecordCodec.sequence(bytes, offset) > core.last) { // else it is from an older use of the file
+        if (isRecord && codec.isIntact(bytes, offset, offset + length)) {
+            if (RecordCodec.sequence(bytes, offset) > totals.last()) { // else it is from an older use of the file
                 apply(type, bytes, offset, length, place);
             }
             return true;
         }
         long sequence = isRecord ? RecordCodec.sequence(bytes, offset) : 0;
-        if (sequence > core.last && sequence - core.last <= Segments.SPAN_MAX) {
+        if (sequence > totals.last() && sequence - totals.last() <= Segments.SPAN_MAX) {
             fill(sequence, place);
         } else if (type != JournalEntries.APPEND && position > checkpointPosition) {
             doubtful++;
@@ -126,11 +139,11 @@ final class StreamReplay {
 
     private boolean takeLoose(byte type, byte[] bytes, int offset, int length, long position) {
         long place = Math.max(position, checkpointPosition + 1);
-        boolean isIntact = isRecord(type, bytes, offset, length) && core.codec.isIntact(bytes, offset, offset + length);
+        boolean isIntact = isRecord(type, bytes, offset, length) && codec.isIntact(bytes, offset, offset + length);
         if (JournalRecovery.isOfEarlierStart(position, checkpointPosition)) {
             return isIntact; // a start that was cut short has left out what was not whole; now it would seem to be
         }
-        if (isIntact && RecordCodec.sequence(bytes, offset) > core.last) {
+        if (isIntact && RecordCodec.sequence(bytes, offset) > totals.last()) {
             loose.takeMessage(bytes, offset, length, place);
         } else {
             loose.takeOther(type, bytes, offset, length, place);
@@ -142,7 +155,7 @@ final class StreamReplay {
     void endSalvage(long lost, long unknown) {
         loose.end();
         if (lost > 0 && doubtful > 0) {
-            core.damage.report(
+            damage.report(
                     "Up to " + doubtful + " changes are lost with a damaged piece of the journal: deleted messages"
                             + " may be back, and consumers may deliver again what was acknowledged");
         }
@@ -152,19 +165,19 @@ final class StreamReplay {
 
     /** Brings the stream to {@code sequence}, which the journal does not: each message was the next one. */
     private void fill(long sequence, long position) {
-        if (sequence <= core.last) {
+        if (sequence <= totals.last()) {
             return;
         }
         forEachOfRest(new Filling(sequence, position));
-        if (sequence > core.last) {
+        if (sequence > totals.last()) {
             lose(sequence);
         }
     }
 
     private void lose(long upTo) {
-        long from = core.last + 1;
-        if (core.damage.lost(from, upTo) > 0) {
-            core.damage.report("Messages " + from + " to " + upTo + " are lost with a damaged piece of the journal");
+        long from = totals.last() + 1;
+        if (damage.lost(from, upTo) > 0) {
+            damage.report("Messages " + from + " to " + upTo + " are lost with a damaged piece of the journal");
         }
         changes.skip(upTo, 0);
     }
@@ -187,18 +200,18 @@ final class StreamReplay {
      * @return the files that are needed up to the next checkpoint only
      */
     List<Path> end(boolean lacksItsEnd, long unknownBytes, boolean isMirror) {
-        forEachOfRest(new Filling(Long.MAX_VALUE, core.position));
+        forEachOfRest(new Filling(Long.MAX_VALUE, progress.position()));
         forEachOfRest(new Removing());
-        long missing = lacksItsEnd ? MISSING_MAX : missingAtEnd;
-        if (missing > 0) {
-            core.damage.report("The journal is damaged: what came after message " + core.last
+        long skipped = lacksItsEnd ? MISSING_MAX : missingAtEnd;
+        if (skipped > 0) {
+            damage.report("The journal is damaged: what came after message " + totals.last()
                     + " may be lost, and changes since the last checkpoint: deleted messages may be back, and consumers may"
                     + " deliver again what was acknowledged");
         } else if (!hasAppended) {
-            missing = unknownBytes / RecordCodec.HEADER; // the journal's own report tells of it
+            skipped = unknownBytes / RecordCodec.HEADER; // the journal's own report tells of it
         }
-        if (missing > 0 && !isMirror) {
-            changes.skip(core.last + missing, 0);
+        if (skipped > 0 && !isMirror) {
+            changes.skip(totals.last() + skipped, 0);
         }
         return restFiles();
     }
@@ -224,13 +237,13 @@ final class StreamReplay {
         @Override
         public void message(byte[] bytes, int at, int offset) {
             long sequence = RecordCodec.sequence(bytes, at);
-            if (sequence > core.last && sequence <= upTo) {
-                if (sequence > core.last + 1) {
+            if (sequence > totals.last() && sequence <= upTo) {
+                if (sequence > totals.last() + 1) {
                     lose(sequence - 1);
                 }
                 extras.replay(JournalEntries.APPEND, bytes, at, RecordCodec.length(bytes, at));
                 changes.replay(JournalEntries.APPEND, bytes, at, RecordCodec.length(bytes, at), false);
-                core.position = position;
+                progress.advanceTo(position);
             }
         }
 
@@ -239,7 +252,7 @@ final class StreamReplay {
 
         @Override
         public void skip(long sequence, long time) {
-            if (sequence > core.last && sequence <= upTo) {
+            if (sequence > totals.last() && sequence <= upTo) {
                 changes.skip(sequence, time);
             }
         }

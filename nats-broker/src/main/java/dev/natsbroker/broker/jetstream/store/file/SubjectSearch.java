@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.store.file;
 import dev.natsbroker.broker.jetstream.store.MatchedSubjects;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.store.SubjectTable;
+import dev.natsbroker.broker.jetstream.store.SubjectTotals;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +20,9 @@ final class SubjectSearch {
     /** So many entries are looked at before all subjects are compared with a new filter. */
     private static final int NEAR = 512;
 
-    private final StreamCore core;
     private final SubjectTable table;
+    private final Segments segments;
+    private final MessageTotals totals;
     private final int[] few = new int[FEW];
     /** Which subjects of a segment match, for a scan. */
     private boolean[] matching = {};
@@ -29,19 +31,21 @@ final class SubjectSearch {
     private @Nullable SubjectFilter matchedFilter;
     private long matchedGeneration;
     private int matchedSubjects;
+    private int matchedCount;
 
-    SubjectSearch(StreamCore core) {
-        this.core = core;
-        this.table = core.table;
+    SubjectSearch(SubjectTable table, Segments segments, MessageTotals totals) {
+        this.table = table;
+        this.segments = segments;
+        this.totals = totals;
     }
 
     long next(SubjectFilter filter, long fromSequence) {
-        long from = Math.max(fromSequence, Math.max(1, core.first));
-        if (core.messages == 0 || from > core.last) {
+        long from = Math.max(fromSequence, Math.max(1, totals.first()));
+        if (totals.messages() == 0 || from > totals.last()) {
             return 0;
         }
         if (filter.isAll()) {
-            return core.nextLive(from);
+            return segments.nextLive(from);
         }
         if (isNew(filter)) {
             long near = near(filter, from, 1);
@@ -60,9 +64,9 @@ final class SubjectSearch {
 
     /** The first match among some entries beside a sequence, upwards (1) or downwards (-1), or 0. */
     private long near(SubjectFilter filter, long start, int direction) {
-        int number = core.segments.numberOf(start);
-        Segment segment = number == core.segments.size() ? null : core.segments.get(number);
-        SegmentIndex index = segment == null || segment.first > start ? null : core.indexOf(segment);
+        int number = segments.numberOf(start);
+        Segment segment = number == segments.size() ? null : segments.get(number);
+        SegmentIndex index = segment == null || segment.first > start ? null : segments.indexOf(segment);
         if (segment == null || index == null) {
             return 0;
         }
@@ -98,8 +102,8 @@ final class SubjectSearch {
             end = Math.max(end, table.last(few[i]));
         }
         long at = Math.max(from, start);
-        for (int n = core.segments.numberOf(at); n < core.segments.size(); n++) {
-            Segment segment = core.segments.get(n);
+        for (int n = segments.numberOf(at); n < segments.size(); n++) {
+            Segment segment = segments.get(n);
             if (segment.first > end) {
                 return 0;
             }
@@ -127,7 +131,7 @@ final class SubjectSearch {
     }
 
     private long nextOfFew(Segment segment, int count, long from) {
-        SegmentIndex index = core.indexOf(segment);
+        SegmentIndex index = segments.indexOf(segment);
         if (index == null) {
             return 0;
         }
@@ -155,9 +159,9 @@ final class SubjectSearch {
     }
 
     private long nextOfMany(SubjectFilter filter, long from) {
-        for (int n = core.segments.numberOf(from); n < core.segments.size(); n++) {
-            Segment segment = core.segments.get(n);
-            SegmentIndex index = segment.messages == 0 ? null : core.indexOf(segment);
+        for (int n = segments.numberOf(from); n < segments.size(); n++) {
+            Segment segment = segments.get(n);
+            SegmentIndex index = segment.messages == 0 ? null : segments.indexOf(segment);
             if (index == null || match(filter, index) == 0) {
                 continue;
             }
@@ -196,15 +200,13 @@ final class SubjectSearch {
         return matchedCount;
     }
 
-    private int matchedCount;
-
     long previous(SubjectFilter filter, long upToSequence) {
-        long upTo = Math.min(upToSequence, core.last);
-        if (core.messages == 0 || upTo < core.first) {
+        long upTo = Math.min(upToSequence, totals.last());
+        if (totals.messages() == 0 || upTo < totals.first()) {
             return 0;
         }
         if (filter.isAll()) {
-            return core.previousLive(upTo);
+            return segments.previousLive(upTo);
         }
         if (isNew(filter)) {
             long near = near(filter, upTo, -1);
@@ -213,8 +215,8 @@ final class SubjectSearch {
             }
         }
         int count = fewIds(filter);
-        for (int n = Math.min(core.segments.numberOf(upTo), core.segments.size() - 1); n >= 0; n--) {
-            Segment segment = core.segments.get(n);
+        for (int n = Math.min(segments.numberOf(upTo), segments.size() - 1); n >= 0; n--) {
+            Segment segment = segments.get(n);
             if (segment.messages == 0 || segment.first > upTo || count >= 0 && passesOver(segment, count)) {
                 continue;
             }
@@ -227,7 +229,7 @@ final class SubjectSearch {
     }
 
     private long previousOfFew(Segment segment, int count, long upTo) {
-        SegmentIndex index = core.indexOf(segment);
+        SegmentIndex index = segments.indexOf(segment);
         int best = SegmentIndex.NONE;
         if (index != null) {
             int end = (int) (Math.min(upTo, segment.last) - segment.first);
@@ -240,7 +242,7 @@ final class SubjectSearch {
     }
 
     private long previousOfMany(SubjectFilter filter, Segment segment, long upTo) {
-        SegmentIndex index = core.indexOf(segment);
+        SegmentIndex index = segments.indexOf(segment);
         if (index == null || match(filter, index) == 0) {
             return 0;
         }
@@ -254,30 +256,30 @@ final class SubjectSearch {
     }
 
     long count(SubjectFilter filter, long fromSequence) {
-        if (fromSequence > core.last || core.messages == 0) {
+        if (fromSequence > totals.last() || totals.messages() == 0) {
             return 0;
         }
-        boolean everything = fromSequence <= core.first;
+        boolean everything = fromSequence <= totals.first();
         if (filter.isAll()) {
-            return everything ? core.messages : countAll(fromSequence);
+            return everything ? totals.messages() : countAll(fromSequence);
         }
         MatchedSubjects matched = table.matched(filter);
         long total = matched.messages();
         if (everything || total == 0) {
             return total;
         }
-        int number = core.segments.numberOf(fromSequence);
-        boolean nearEnd = number >= core.segments.size() / 2;
+        int number = segments.numberOf(fromSequence);
+        boolean nearEnd = number >= segments.size() / 2;
         return nearEnd
-                ? countBetween(filter, fromSequence, core.last)
-                : total - countBetween(filter, core.first, fromSequence - 1);
+                ? countBetween(filter, fromSequence, totals.last())
+                : total - countBetween(filter, totals.first(), fromSequence - 1);
     }
 
     private long countAll(long from) {
-        int number = core.segments.numberOf(from);
+        int number = segments.numberOf(from);
         long sum = 0;
-        for (int n = number; n < core.segments.size(); n++) {
-            Segment segment = core.segments.get(n);
+        for (int n = number; n < segments.size(); n++) {
+            Segment segment = segments.get(n);
             if (segment.first >= from) {
                 sum += segment.messages;
             } else {
@@ -290,12 +292,12 @@ final class SubjectSearch {
 
     private long countBetween(SubjectFilter filter, long from, long to) {
         long sum = 0;
-        for (int n = core.segments.numberOf(from); n < core.segments.size(); n++) {
-            Segment segment = core.segments.get(n);
+        for (int n = segments.numberOf(from); n < segments.size(); n++) {
+            Segment segment = segments.get(n);
             if (segment.first > to) {
                 break;
             }
-            SegmentIndex index = segment.messages == 0 ? null : core.indexOf(segment);
+            SegmentIndex index = segment.messages == 0 ? null : segments.indexOf(segment);
             if (index != null && match(filter, index) > 0) {
                 sum += countIn(segment, index, from, to);
             }
@@ -320,10 +322,10 @@ final class SubjectSearch {
     }
 
     /** The first sequence of a subject that has messages. */
-    long firstOf(int id) {
+    private long firstOf(int id) {
         long known = table.first(id);
-        Segment segment = core.segments.live(known);
-        SegmentIndex index = segment == null ? null : core.indexOf(segment);
+        Segment segment = segments.live(known);
+        SegmentIndex index = segment == null ? null : segments.indexOf(segment);
         if (segment != null && index != null) {
             int local = index.locals[(int) (known - segment.first)];
             if (index.ids[local] == id) {
@@ -339,8 +341,8 @@ final class SubjectSearch {
     /** The last sequence at or before {@code upTo} of a subject, or 0. */
     long lastOf(int id, long upTo) {
         few[0] = id;
-        for (int n = Math.min(core.segments.numberOf(upTo), core.segments.size() - 1); n >= 0; n--) {
-            Segment segment = core.segments.get(n);
+        for (int n = Math.min(segments.numberOf(upTo), segments.size() - 1); n >= 0; n--) {
+            Segment segment = segments.get(n);
             if (segment.messages > 0 && segment.first <= upTo && !passesOver(segment, 1)) {
                 long found = previousOfFew(segment, 1, upTo);
                 if (found != 0) {
@@ -349,5 +351,30 @@ final class SubjectSearch {
             }
         }
         return 0;
+    }
+
+    /** The first sequence of a subject, or 0. */
+    long firstOf(byte[] subject, int offset, int length) {
+        int id = table.find(subject, offset, length);
+        return id == SubjectTable.NONE ? 0 : firstOf(id);
+    }
+
+    /** The last sequence of a subject, or 0. */
+    long lastOf(byte[] subject, int offset, int length) {
+        int id = table.find(subject, offset, length);
+        return id == SubjectTable.NONE ? 0 : table.last(id);
+    }
+
+    long countOf(byte[] subject, int offset, int length) {
+        int id = table.find(subject, offset, length);
+        return id == SubjectTable.NONE ? 0 : table.count(id);
+    }
+
+    /** Visits the matching subjects with their exact first sequences. */
+    void subjects(SubjectFilter filter, SubjectTotals visitor) {
+        table.forEach(
+                filter,
+                (subject, offset, length, count, first, last) -> visitor.subject(
+                        subject, offset, length, count, count == 1 ? last : firstOf(subject, offset, length), last));
     }
 }
