@@ -10,21 +10,32 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /**
- * Writes what the journal's old files hold to the streams' own files, so that the old files can be used again. One checkpoint at a time: the lane captures the work of all dirty assets → the journal is
- * forced up to there, so that no asset is ever ahead of it on the device → the sync thread does the works, one at a time so that
- * forces get between them, and writes the marker → the lane notifies the assets and releases the files.
+ * Writes the streams' own files, so that the journal's old files can be reused. One checkpoint runs at a time:
  *
- * <p>Owned by the lane; only {@link #step} and what it calls run on the sync thread, on the works that were handed to it.
+ * <ol>
+ *   <li>the lane captures the work of all dirty assets;
+ *   <li>the journal is synced up to there, so that no asset is ever ahead of it on the disk;
+ *   <li>the sync thread does the work in steps, between which syncs of the journal run, and writes the marker;
+ *   <li>the lane passes the {@link Result} to {@code onEnded}, unless the journal has failed.
+ * </ol>
+ *
+ * <p>Owned by the lane; only {@link #step} and what it calls run on the sync thread, on the work that was handed to it.
  */
 final class Checkpointer {
     /** Not more, so that a force of the journal does not wait long for them. */
     private static final int AT_THE_SAME_TIME = 32;
 
-    private final JournalCore journal;
+    private final JournalSetup setup;
+    private final JournalStatus status;
+    private final JournalFiles files;
+    private final PendingBlock pendingBlock;
+    private final SpaceStatus space;
     private final Disk disk;
     private final Path directory;
+    private final Consumer<Result> onEnded;
     private final Set<JournaledAsset> assets = new LinkedHashSet<>();
     private List<Work> works = new ArrayList<>();
     private int nextWork;
@@ -32,10 +43,10 @@ final class Checkpointer {
     private long finished;
     private boolean running;
     private boolean awaitsForce;
-    /** Whether the one that runs takes the place of what the journal has no space for. */
-    private boolean standsIn;
-    /** Whether it was begun otherwise. */
-    private boolean convertedOnTheWay;
+    /** Whether the running checkpoint is a {@link FullDiskCheckpoint}. */
+    private boolean replacesJournal;
+    /** Whether it began as an ordinary one. */
+    private boolean wasConverted;
 
     /** Noted by the sync thread, for the end of the checkpoint. */
     private volatile boolean foundNoSpace;
@@ -47,16 +58,28 @@ final class Checkpointer {
     private boolean leavesOut;
 
     private boolean again;
-    private boolean retrySet;
 
     /** Set by the lane when the journal closes, read by the sync thread. */
     private volatile boolean stopped;
 
-    Checkpointer(JournalCore journal, Disk disk, Path directory, long position) {
-        this.journal = journal;
+    Checkpointer(
+            JournalSetup setup,
+            JournalStatus status,
+            JournalFiles files,
+            PendingBlock pendingBlock,
+            SpaceStatus space,
+            Disk disk,
+            Path directory,
+            Consumer<Result> onEnded) {
+        this.setup = setup;
+        this.status = status;
+        this.files = files;
+        this.pendingBlock = pendingBlock;
+        this.space = space;
         this.disk = disk;
         this.directory = directory;
-        this.finished = position;
+        this.onEnded = onEnded;
+        this.finished = pendingBlock.position();
     }
 
     void register(JournaledAsset asset) {
@@ -86,73 +109,89 @@ final class Checkpointer {
         return finished;
     }
 
+    /** Whether the journal has entries that no finished checkpoint covers. */
+    boolean isBehind() {
+        return finished < pendingBlock.position();
+    }
+
+    /** Whether a checkpoint was requested while the last one was running, and has not begun. */
+    boolean isAnotherDue() {
+        return again && !running;
+    }
+
     /** Lets all assets log what they have not logged yet. */
     void logAll() {
         assets.forEach(JournaledAsset::logAll);
     }
 
     /**
-     * Begins a checkpoint, or lets another one follow that which runs. One that cannot be captured fails the journal.
+     * Captures a checkpoint, or has another one follow the one that is running. Everything that was appended must have been applied and placed
+     * in a file. A failed capture fails the journal.
      *
-     * @param position the journal's, up to which everything has been applied and has its place in a file
+     * @return whether it has begun, and now waits for {@link #writeIfForced}
      */
-    void begin(long position) {
+    boolean begin() {
         if (running) {
             again = true;
-            return;
+            return false;
         }
-        if (capture(position)) {
-            awaitsForce = true;
-            journal.requestForce();
-            onForced(journal.forced());
+        awaitsForce = capture();
+        return awaitsForce;
+    }
+
+    /** Starts to write the checkpoint that {@link #awaitsForce} if the journal is synced up to it; returns whether it is. */
+    boolean writeIfForced(long forced) {
+        if (forced < target) {
+            return false;
         }
+        awaitsForce = false;
+        setup.sync().executeLater(this::step);
+        return true;
     }
 
     /**
-     * Makes a checkpoint that does not wait for the journal, because that has no space: when it is done, what the journal lacks is not needed any more.
-     * A crash before that leaves some assets with changes that no client has an answer for yet, which is allowed; each of them is whole
-     * by itself. One that waits for the journal already is made so.
-     *
-     * @param position the journal's, up to which everything has been applied
+     * Begins a checkpoint that does not wait for the journal, which has no space, or converts one that is waiting. When it is done, the entries that
+     * the journal could not write are not needed. A crash before that leaves some assets with changes that were never acknowledged, which is allowed:
+     * each asset is consistent by itself. Everything that was appended must have been applied.
      */
-    void standIn(long position) {
+    void replaceJournal() {
         if (running && !awaitsForce) {
             again = true;
             return;
         }
         boolean converted = running;
-        if (converted || capture(position)) {
-            convertedOnTheWay = converted;
-            standsIn = true;
+        if (converted || capture()) {
+            wasConverted = converted;
+            replacesJournal = true;
             awaitsForce = false;
-            journal.sync().executeLater(this::step);
+            setup.sync().executeLater(this::step);
         }
     }
 
-    /** Whether one runs that takes the place of what the journal has no space for. */
-    boolean standsIn() {
-        return standsIn;
+    /** Whether the running checkpoint is a {@link FullDiskCheckpoint}. */
+    boolean replacesJournal() {
+        return replacesJournal;
     }
 
-    private boolean capture(long position) {
+    private boolean capture() {
         again = false;
         running = true;
-        convertedOnTheWay = false;
-        target = position;
+        wasConverted = false;
+        target = pendingBlock.position();
         works = new ArrayList<>();
         nextWork = 0;
         foundNoSpace = false;
         try {
-            captureAll(journal.isFull());
+            captureAll(space.isFull());
             return true;
         } catch (RuntimeException | Error e) {
             // what was captured is half taken out of the assets: only the next start has it all
-            journal.fail("capture", e);
+            status.fail("capture", e);
             return false;
         }
     }
 
-    /** On a full disk those that free space do not have to share what is left with the others, every other time; not for the last time. */
+    /** On a full disk every other checkpoint has only the assets that free space, so that they get all that is left. Not so when closing. */
     private void captureAll(boolean full) {
         oneByOne = full;
         List<JournaledAsset> dirty =
@@ -160,7 +199,7 @@ final class Checkpointer {
         List<JournaledAsset> freeing =
                 dirty.stream().filter(asset -> full && asset.freesSpace()).toList();
         freesSpace = !freeing.isEmpty();
-        leavesOut = freesSpace && freeing.size() < dirty.size() && !leavesOut && !journal.isClosing();
+        leavesOut = freesSpace && freeing.size() < dirty.size() && !leavesOut && !status.isClosing();
         freeing.forEach(this::capture);
         if (!leavesOut) {
             dirty.stream().filter(asset -> !freeing.contains(asset)).forEach(this::capture);
@@ -171,35 +210,19 @@ final class Checkpointer {
         works.add(new Work(asset, asset.checkpoint(target)));
     }
 
-    /** Whether another one can do at once what the last one could not: that was only of assets that free space, or begun without any. */
+    /** Whether another one can succeed at once: the last one left assets out, or was captured before the disk was full. */
     boolean isWorthRepeating() {
-        return leavesOut || convertedOnTheWay;
+        return leavesOut || wasConverted;
     }
 
     /** Whether the last checkpoint would have freed space if there had been some for it. */
     boolean lackedSpaceToFree() {
-        return foundNoSpace && (freesSpace || journal.hasOlderFiles());
+        return foundNoSpace && (freesSpace || files.inUseCount() > 1);
     }
 
     /** Whether there is anything that a checkpoint would write. */
     boolean isWanted() {
-        return finished < journal.position() || assets.stream().anyMatch(JournaledAsset::isDirty);
-    }
-
-    /** The journal was forced up to {@code position}. */
-    void onForced(long position) {
-        if (!awaitsForce) {
-            return;
-        }
-        if (position < target) {
-            // The force that just ended had begun before the checkpoint, or lacked space: that is tried again later.
-            if (!journal.lacksSpace()) {
-                journal.requestForce();
-            }
-            return;
-        }
-        awaitsForce = false;
-        journal.sync().executeLater(this::step);
+        return isBehind() || assets.stream().anyMatch(JournaledAsset::isDirty);
     }
 
     /** Ends the checkpoint that runs after its current step: from then on the assets' files belong to whoever recovers them. */
@@ -214,24 +237,24 @@ final class Checkpointer {
         try {
             if (nextWork < works.size()) {
                 writeNext();
-                journal.sync().executeLater(this::step);
+                setup.sync().executeLater(this::step);
             } else if (foundNoSpace || leavesOut) {
-                journal.lane().execute(this::postponed);
+                setup.lane().execute(() -> end(false));
             } else {
                 CheckpointMarker.write(disk, directory, target);
-                journal.lane().execute(this::succeeded);
+                setup.lane().execute(() -> end(true));
             }
         } catch (DiskFullException e) {
             foundNoSpace = true;
-            journal.lane().execute(this::postponed);
+            setup.lane().execute(() -> end(false));
         } catch (Throwable e) {
-            journal.failFromSync("checkpoint", e);
+            status.failFromSync("checkpoint", e);
         }
     }
 
     /** Some at the same time, unless there is no space: then the first ones make it for the others. */
     private void writeNext() throws IOException {
-        Executor helpers = oneByOne ? null : journal.sync().helpers();
+        Executor helpers = oneByOne ? null : setup.sync().helpers();
         if (helpers == null) {
             write(works.get(nextWork++));
             return;
@@ -255,75 +278,57 @@ final class Checkpointer {
         }
     }
 
-    private void succeeded() {
-        if (journal.hasFailed()) {
+    private void end(boolean success) {
+        if (status.hasFailed()) {
             return;
         }
-        finished = target;
-        List<Work> done = works;
+        if (success) {
+            finished = target;
+        }
+        Result result = new Result(success, replacesJournal, works);
         works = new ArrayList<>();
         running = false;
-        if (standsIn) {
-            standsIn = false;
-            journal.covered(target, true);
-        }
-        for (Work work : done) {
-            if (!work.gone) {
-                work.work.done();
-            }
-        }
-        journal.checkpointDone(true);
-        if (again && !running) {
-            journal.checkpoint();
-        }
+        replacesJournal = false;
+        onEnded.accept(result);
     }
 
-    private void postponed() {
-        if (journal.hasFailed()) {
-            return;
-        }
-        List<Work> given = works;
-        works = new ArrayList<>();
-        running = false;
-        if (standsIn) {
-            standsIn = false;
-            journal.covered(finished, false);
-        }
-        for (Work work : given) {
-            if (!work.gone && work.written) {
-                work.work.done();
-            } else if (!work.gone) {
-                work.work.abandoned();
-            }
-        }
-        journal.checkpointDone(false);
-        if (!retrySet && !journal.isClosing()) {
-            retrySet = true;
-            journal.lane().schedule(journal.options().retryDelay(), this::retry);
-        }
-    }
+    /**
+     * How a checkpoint has ended.
+     *
+     * @param success false if it found no space or left assets out, so that the journal is still needed
+     * @param replacedJournal whether it was a {@link FullDiskCheckpoint}
+     * @param works the assets' parts
+     */
+    record Result(boolean success, boolean replacedJournal, List<Work> works) {
 
-    private void retry() {
-        retrySet = false;
-        if (!journal.hasFailed() && !journal.isClosing()) {
-            journal.checkpoint();
+        /** Notifies each asset whether its part was written. */
+        void notifyAssets() {
+            works.forEach(Work::end);
         }
     }
 
     /** An asset's part of a checkpoint. */
-    private static final class Work {
-        final JournaledAsset asset;
-        final JournaledAsset.CheckpointWork work;
+    static final class Work {
+        private final JournaledAsset asset;
+        private final JournaledAsset.CheckpointWork work;
 
         /** Set by the lane when the asset is deleted, while the sync thread may be in the work. */
-        volatile boolean gone;
+        private volatile boolean gone;
 
         /** Set by the sync thread, read by the lane at the end of the checkpoint. */
-        boolean written;
+        private boolean written;
 
         Work(JournaledAsset asset, JournaledAsset.CheckpointWork work) {
             this.asset = asset;
             this.work = work;
+        }
+
+        void end() {
+            if (!gone && written) {
+                work.done();
+            } else if (!gone) {
+                work.abandoned();
+            }
         }
 
         void write() throws IOException {

@@ -2,15 +2,21 @@ package dev.natsbroker.broker.jetstream.journal;
 
 import java.util.List;
 
-/** Makes spares of files that are not needed after a checkpoint, in the background. Owned by the lane. */
+/** Turns the files that a checkpoint has released into spares, in the background. Owned by the lane. */
 final class FileRecycler {
-    private final JournalCore journal;
+    private final JournalSetup setup;
+    private final JournalStatus status;
     private final JournalFiles files;
+    private final SpaceStatus space;
+    private final Runnable onRecycled;
     private int running;
 
-    FileRecycler(JournalCore journal, JournalFiles files) {
-        this.journal = journal;
+    FileRecycler(JournalSetup setup, JournalStatus status, JournalFiles files, SpaceStatus space, Runnable onRecycled) {
+        this.setup = setup;
+        this.status = status;
         this.files = files;
+        this.space = space;
+        this.onRecycled = onRecycled;
     }
 
     boolean isRunning() {
@@ -22,8 +28,8 @@ final class FileRecycler {
         if (released.isEmpty()) {
             return;
         }
-        boolean full = journal.isFull();
-        retire(released, files.sparesWanted(full), full ? Preallocation.ahead(journal.options()) : Long.MAX_VALUE);
+        boolean full = space.isFull();
+        retire(released, files.sparesWanted(full), full ? Preallocation.ahead(setup.options()) : Long.MAX_VALUE);
     }
 
     /** Deletes spares because there is no space. */
@@ -36,12 +42,12 @@ final class FileRecycler {
 
     private void retire(List<JournalFile> released, int wanted, long most) {
         running++;
-        journal.sync().executeLater(() -> {
+        setup.sync().executeLater(() -> {
             try {
                 List<JournalFile> kept = files.retire(released, wanted, most);
-                journal.lane().execute(() -> recycled(kept));
+                setup.lane().execute(() -> recycled(kept));
             } catch (Throwable e) {
-                journal.failFromSync("recycling of files", e);
+                status.failFromSync("recycling of files", e);
             }
         });
     }
@@ -50,6 +56,6 @@ final class FileRecycler {
         running--;
         kept.forEach(JournalFile::retired); // after the zeros that were planned before
         files.addSpares(kept);
-        journal.stepEnded();
+        onRecycled.run();
     }
 }

@@ -3,196 +3,164 @@ package dev.natsbroker.broker.jetstream.journal;
 import java.io.IOException;
 
 /**
- * What a journal does about a full disk: it refuses what can be refused, deletes its spare files and the store's {@link SpaceReserve} if a
- * write or a checkpoint needs them, makes checkpoints, which release the space of deleted messages, and is full no more when it has got the reserve
- * back. Owned by the lane.
+ * Recovers from a full disk: deletes the spare files and the store's {@link SpaceReserve} if a write or a checkpoint needs their space, and makes
+ * checkpoints, which free the space of deleted messages. The disk counts as full until the reserve is restored. Owned by the lane.
  */
 final class FullDisk {
-    private final JournalCore journal;
-    private final SpaceReserve reserve;
-    private final Preallocation zeroAhead;
+    private final JournalSetup setup;
+    private final JournalStatus status;
+    private final JournalFiles files;
+    private final SpaceStatus space;
     private final FileRecycler recycler;
     private final Checkpointer checkpointer;
-    private final LogListener listener;
-    private boolean roomless;
-    private boolean storesLackSpace;
-    private boolean retrySet;
-    private boolean hurried;
-    private boolean told;
-    /** Whether a checkpoint is to take the place of the journal. */
-    private boolean standInDue;
-    /** Whether the last checkpoint in the place of the journal found no space either: the next one waits a little. */
-    private boolean standInFailed;
+    private final FullDiskCheckpoint replacement;
+    private final Runnable checkpoint;
+    private final DelayedTask retry;
 
+    /** Whether a checkpoint was requested because the preallocated space is running out. */
+    private boolean hurried;
+
+    /** Whether a {@link FullDiskCheckpoint} is to begin. */
+    private boolean replacementDue;
+
+    /** Whether the last one found no space either, so that the next waits for the retry. */
+    private boolean replacementFailed;
+
+    /** @param checkpoint commits, and begins an ordinary checkpoint */
     FullDisk(
-            JournalCore journal,
-            SpaceReserve reserve,
-            Preallocation zeroAhead,
+            JournalSetup setup,
+            JournalStatus status,
+            JournalFiles files,
+            SpaceStatus space,
             FileRecycler recycler,
             Checkpointer checkpointer,
-            LogListener listener) {
-        this.listener = listener;
-        this.journal = journal;
-        this.reserve = reserve;
-        this.zeroAhead = zeroAhead;
+            FullDiskCheckpoint replacement,
+            Runnable checkpoint) {
+        this.setup = setup;
+        this.status = status;
+        this.files = files;
+        this.space = space;
         this.recycler = recycler;
         this.checkpointer = checkpointer;
-    }
-
-    /** Whether there is no space at the moment. */
-    boolean lasts() {
-        return roomless || storesLackSpace || zeroAhead.isRefused() || reserve.isMissing();
-    }
-
-    /** Whether what was gathered waits for a checkpoint in its place. */
-    boolean holdsUp() {
-        return roomless;
-    }
-
-    private void tell() {
-        if (told != lasts()) {
-            told = !told;
-            listener.full(told);
-        }
-    }
-
-    /** The streams' files found no space. */
-    void storesLackSpace() {
-        storesLackSpace = true;
-        tell();
+        this.replacement = replacement;
+        this.checkpoint = checkpoint;
+        this.retry = new DelayedTask(setup.lane(), this::retry);
     }
 
     /**
-     * The journal itself found no space: what was gathered waits, and nothing could overtake it, not even a purge. So a checkpoint takes
-     * its place, which needs little space: most of what waits stands in the streams' files already.
+     * The journal found no space. The pending entries wait and nothing can overtake them, not even a purge. So a checkpoint replaces them,
+     * which needs little space: most of them are in the streams' files already.
      */
     void journalLacksSpace() {
-        roomless = true;
-        zeroAhead.pause();
-        tell();
-        lookAgainLater();
-        if (!standInDue && !standInFailed) {
-            wantStandIn();
+        space.journalLacksSpace();
+        retryLater();
+        if (!replacementDue && !replacementFailed) {
+            requestReplacement();
         }
     }
 
-    private void wantStandIn() {
-        standInDue = true;
-        if (!giveSpace(this::standIn)) {
-            journal.lane().execute(this::standIn); // later: the lane may be in the middle of a change
+    private void requestReplacement() {
+        replacementDue = true;
+        if (!freeSpace(this::replaceJournalIfDue)) {
+            setup.lane().execute(this::replaceJournalIfDue); // later: the lane may be in the middle of a change
         }
     }
 
-    /** Makes the checkpoint that is due; if a force or another one runs, this is called again at its end. */
-    void standIn() {
-        if (standInDue && (!roomless || journal.hasFailed() || journal.standIn())) {
-            standInDue = false;
+    /** Begins the checkpoint that is due. If a sync or another checkpoint is running, this is called again at its end. */
+    void replaceJournalIfDue() {
+        if (replacementDue && (!space.isJournalFull() || status.hasFailed() || replacement.begin())) {
+            replacementDue = false;
         }
     }
 
-    /** Everything that was appended has its place, or is about to be written there. */
+    /** Every entry has its place in a file. */
     void journalHasSpace() {
-        roomless = false;
-        if (lasts()) {
-            lookAgainLater();
+        space.journalHasSpace();
+        if (space.isFull()) {
+            retryLater();
             hurryIfSpaceIsShort();
         }
     }
 
-    /** Small effects still fit into preallocated space; a checkpoint lets them use it again. */
+    /** Small entries still fit into the preallocated space; a checkpoint lets them reuse it. */
     private void hurryIfSpaceIsShort() {
-        JournalFile current = journal.currentFile();
-        long ahead = Preallocation.ahead(journal.options());
+        JournalFile current = files.current();
+        long ahead = Preallocation.ahead(setup.options());
         if (!hurried && current != null && current.writtenTo() - current.offset() < ahead / 2) {
             hurried = true;
-            journal.lane().execute(() -> {
-                if (!isOver()) {
-                    journal.checkpoint();
+            setup.lane().execute(() -> {
+                if (status.isActive()) {
+                    checkpoint.run();
                 }
             });
         }
     }
 
-    void lookAgainLater() {
-        if (!retrySet) {
-            retrySet = true;
-            journal.lane().schedule(journal.options().retryDelay(), this::lookAgain);
-        }
+    void retryLater() {
+        retry.schedule(setup.options().retryDelay());
     }
 
-    private void lookAgain() {
-        retrySet = false;
+    private void retry() {
         hurried = false;
-        standInFailed = false;
-        if (isOver() || !lasts()) {
+        replacementFailed = false;
+        if (!status.isActive() || !space.isFull()) {
             return;
         }
-        if (roomless) {
-            wantStandIn();
-            lookAgainLater();
+        if (space.isJournalFull()) {
+            requestReplacement();
+            retryLater();
         } else if (checkpointer.isWanted()) {
-            journal.checkpoint();
+            checkpoint.run();
         } else {
-            storesLackSpace = false;
-            takeBackReserve();
+            restoreReserve();
         }
-    }
-
-    private boolean isOver() {
-        return journal.hasFailed() || journal.isClosing();
     }
 
     void checkpointDone(boolean success) {
-        hurried &= !success; // one that found no space is not made again at once
-        standInFailed = !success && !checkpointer.isWorthRepeating();
-        if (isOver() || success && !lasts()) {
+        hurried &= !success; // one that found no space is not repeated at once
+        replacementFailed = !success && !checkpointer.isWorthRepeating();
+        if (!status.isActive() || success && !space.isFull()) {
             return;
         }
-        if (roomless) {
-            if (!standInFailed) {
-                wantStandIn();
+        if (space.isJournalFull()) {
+            if (!replacementFailed) {
+                requestReplacement();
             }
-            lookAgainLater();
+            retryLater();
         } else if (success) {
-            storesLackSpace = false;
-            takeBackReserve();
+            restoreReserve();
         } else if (checkpointer.lackedSpaceToFree()) {
-            giveSpace(journal::checkpoint);
+            freeSpace(checkpoint);
         }
     }
 
-    /** Deletes what is kept for the case that there is no space; {@code then} runs when there is more. Returns whether there was anything. */
-    private boolean giveSpace(Runnable then) {
+    /** Deletes the surplus spares and the reserve. Returns whether there was a reserve; only then {@code then} runs, when it is deleted. */
+    private boolean freeSpace(Runnable then) {
         recycler.dropSurplus();
-        boolean gives = !journal.hasFailed() && reserve.announceGivingUp();
-        if (gives) {
-            journal.sync().executeLater(() -> {
+        boolean hasReserve = !status.hasFailed() && setup.reserve().announceGivingUp();
+        if (hasReserve) {
+            setup.sync().executeLater(() -> {
                 try {
-                    reserve.giveUp();
-                    journal.lane().execute(then);
+                    setup.reserve().giveUp();
+                    setup.lane().execute(then);
                 } catch (IOException e) {
-                    journal.failFromSync("deletion of the reserve", e);
+                    status.failFromSync("deletion of the reserve", e);
                 }
             });
         }
-        return gives;
+        return hasReserve;
     }
 
-    private void takeBackReserve() {
-        journal.sync().executeLater(() -> {
-            boolean held = reserve.restore();
-            journal.lane().execute(() -> reserveTried(held));
+    /** The stores have written everything; what is left is to get the reserve back. */
+    private void restoreReserve() {
+        space.storesHaveSpace();
+        setup.sync().executeLater(() -> {
+            boolean isRestored = setup.reserve().restore();
+            setup.lane().execute(() -> {
+                if (isRestored && status.isActive()) {
+                    space.reserveRestored();
+                }
+            });
         });
-    }
-
-    private void reserveTried(boolean held) {
-        JournalFile current = journal.currentFile();
-        if (held && !isOver()) {
-            zeroAhead.forgetRefusal();
-            if (current != null) {
-                zeroAhead.keep(current);
-            }
-            tell();
-        }
     }
 }

@@ -1,38 +1,41 @@
 package dev.natsbroker.broker.jetstream.journal;
 
-/** A checkpoint in the place of what the journal has no space for: what was gathered stands apart until it has ended. Owned by the lane. */
+/** A checkpoint that replaces the entries for which the journal has no space. They are set aside until it ends. Owned by the lane. */
 final class FullDiskCheckpoint {
-    private final JournalCore journal;
+    private final JournalStatus status;
     private final GroupCommit group;
     private final PendingBlock pendingBlock;
     private final Checkpointer checkpointer;
 
-    FullDiskCheckpoint(JournalCore journal, GroupCommit group, PendingBlock pendingBlock, Checkpointer checkpointer) {
-        this.journal = journal;
+    FullDiskCheckpoint(JournalStatus status, GroupCommit group, PendingBlock pendingBlock, Checkpointer checkpointer) {
+        this.status = status;
         this.group = group;
         this.pendingBlock = pendingBlock;
         this.checkpointer = checkpointer;
     }
 
-    /** Begins, unless a force or another checkpoint has to end first; whether one runs. */
+    /** Begins, unless a sync or another checkpoint has to end first; returns whether one is running. */
     boolean begin() {
-        if (!group.isRunning() && !journal.hasFailed()) {
+        if (status.isClosed()) {
+            return false;
+        }
+        if (!group.isRunning() && !status.hasFailed()) {
             if (!checkpointer.isRunning()) {
                 checkpointer.logAll();
                 pendingBlock.cut();
             }
-            checkpointer.standIn(journal.position());
+            checkpointer.replaceJournal();
         }
-        return checkpointer.standsIn();
+        return checkpointer.replacesJournal();
     }
 
-    /** It holds everything up to {@code position}. */
-    void succeeded(long position) {
+    /** Discards the entries that it has made durable. */
+    void succeeded() {
         pendingBlock.dropCut();
-        group.coveredUpTo(position);
+        group.coveredUpTo(checkpointer.finished());
     }
 
-    /** It found no space either; returns whether so much may wait in memory. */
+    /** It found no space either, so the entries are pending again; false if they are too many to keep in memory. */
     boolean failed() {
         return pendingBlock.rejoin();
     }

@@ -2,13 +2,13 @@ package dev.natsbroker.broker.jetstream.journal;
 
 import dev.natsbroker.broker.disk.DiskFullException;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /**
- * Lets the device have what was placed in files: one force at a time, and while it runs further blocks gather for the next one. Owned by
- * the lane; only {@link #force} runs on the sync thread, on the lists that were handed to it.
+ * Writes and syncs the blocks that have their place in a file: one sync at a time, while further blocks collect for the next. Owned by the lane;
+ * only {@link #force} runs on the sync thread, on the lists that were handed to it.
  */
 final class GroupCommit {
     /** How much memory is kept for the next blocks. */
@@ -16,7 +16,9 @@ final class GroupCommit {
     /** A larger buffer is not kept. */
     private static final int SPARE_BYTES = 4 << 20;
 
-    private final JournalCore journal;
+    private final JournalSetup setup;
+    private final JournalStatus status;
+    private final LongConsumer onForced;
     private final Runnable force = this::force;
     private final Runnable forceDone = this::forceDone;
     private final List<BlockWriter> spares = new ArrayList<>();
@@ -30,7 +32,6 @@ final class GroupCommit {
     private boolean running;
     private boolean lacksSpace;
     private int spareBytes;
-    private boolean timerSet;
     private long syncs;
     private long syncNanos;
     private long longestSyncNanos;
@@ -38,17 +39,20 @@ final class GroupCommit {
     private long lastSyncNanos;
     /** The same: how many of the blocks were written. */
     private int blocksWritten;
-    /** The same: up to where the device has everything. */
+    /** The same: up to where everything is synced. */
     private long reached;
 
-    GroupCommit(JournalCore journal, long position) {
-        this.journal = journal;
+    /** @param onForced gets the synced position at the end of each sync, unless the journal has failed */
+    GroupCommit(JournalSetup setup, JournalStatus status, LongConsumer onForced, long position) {
+        this.setup = setup;
+        this.status = status;
+        this.onForced = onForced;
         placed = position;
         target = position;
         forced = position;
     }
 
-    /** Up to where the device has everything. */
+    /** Up to where everything is synced. */
     long forced() {
         return forced;
     }
@@ -58,7 +62,7 @@ final class GroupCommit {
         return placed;
     }
 
-    /** How often and how long the device was waited for. */
+    /** The statistics of the syncs. */
     JournalFigures figures(long waitingBytes, boolean overloaded, boolean full) {
         return new JournalFigures(syncs, syncNanos, longestSyncNanos, waitingBytes, overloaded, full);
     }
@@ -98,7 +102,7 @@ final class GroupCommit {
     /** A buffer for the next block. */
     BlockWriter nextBlock() {
         if (spares.isEmpty()) {
-            return new BlockWriter(journal.options().blockBytes());
+            return new BlockWriter(setup.options().blockBytes());
         }
         BlockWriter spare = spares.remove(spares.size() - 1);
         spareBytes -= spare.bufferBytes();
@@ -119,7 +123,7 @@ final class GroupCommit {
 
     /** Writes and forces everything that was placed, unless a force runs. */
     void request() {
-        if (running || touched.isEmpty() || journal.hasFailed()) {
+        if (running || touched.isEmpty() || status.hasFailed()) {
             return;
         }
         running = true;
@@ -134,18 +138,7 @@ final class GroupCommit {
         waiting = writing;
         writing = blocks;
         blocksWritten = 0;
-        journal.sync().execute(force);
-    }
-
-    /** Has the journal ask for a force when {@code delay} is over. */
-    void requestLater(Duration delay) {
-        if (!timerSet) {
-            timerSet = true;
-            journal.lane().schedule(delay, () -> {
-                timerSet = false;
-                journal.requestForce();
-            });
-        }
+        setup.sync().execute(force);
     }
 
     private void force() {
@@ -154,7 +147,7 @@ final class GroupCommit {
         try {
             writeBlocks();
         } catch (Throwable e) {
-            journal.failFromSync("write", e);
+            status.failFromSync("write", e);
             return;
         }
         try {
@@ -162,11 +155,11 @@ final class GroupCommit {
                 forcing.get(i).force();
             }
         } catch (Throwable e) {
-            journal.failFromSync("force", e);
+            status.failFromSync("force", e);
             return;
         }
         lastSyncNanos = System.nanoTime() - start;
-        journal.lane().execute(forceDone);
+        setup.lane().execute(forceDone);
     }
 
     /** As many as there is space for. */
@@ -207,14 +200,11 @@ final class GroupCommit {
         syncs++;
         syncNanos += lastSyncNanos;
         longestSyncNanos = Math.max(longestSyncNanos, lastSyncNanos);
-        if (journal.hasFailed()) {
+        if (status.hasFailed()) {
             return;
         }
         forced = Math.max(forced, reached);
-        journal.onForced(forced);
-        if (lacksSpace) {
-            journal.foundNoSpace();
-        }
+        onForced.accept(forced);
     }
 
     /** Empties blocks, and keeps them for the next if they are not too many or too large. */

@@ -1,79 +1,58 @@
 package dev.natsbroker.broker.jetstream.journal;
 
 import dev.natsbroker.broker.disk.Disk;
-import dev.natsbroker.broker.disk.DiskFullException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.Objects;
-import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The redo log of a lane ({@link BlockFormat} has the layout of its files). What all streams of the lane append while the sync thread
- * writes and forces one block is gathered in the next: one write past the page cache and one force make it durable. What nobody waits for,
- * and with a sync interval everything, is written into the page cache by the lane instead, and forced later.
+ * The write-ahead log of a lane; {@link BlockFormat} has the layout of its files. While the sync thread writes and syncs one block, the entries of
+ * all streams of the lane collect in the next, so that one write and one sync make them durable. This class wires the parts, and passes on the end
+ * of their background work; {@link Committer} decides when to write.
  *
- * <p>Owned by the lane; every method must be called there. Works that wait for the device run on the {@link SyncExecutor}.
+ * <p>Owned by the lane; every method must be called there. Work that blocks on the disk runs on the {@link SyncExecutor}.
  *
- * <p>Errors. A write or force of the journal that fails is fatal, and so is a failed checkpoint: the listener is notified, {@link #append}
- * throws from then on, and nothing is retried. "No space" is different, because such a write has not happened: a checkpoint
- * replaces what was gathered ({@link FullDiskCheckpoint}), and {@link #isFull} asks the caller to refuse more meanwhile.
+ * <p>Errors. A failed write, sync or checkpoint is fatal: the listener is notified, {@link #append} throws from then on, and nothing is retried. A
+ * full disk is different, because such a write has not happened: a checkpoint replaces the pending entries ({@link FullDiskCheckpoint}), and
+ * {@link #isFull} asks the caller to reject more meanwhile.
  */
 public final class Journal implements SharedLog {
-    /** How long what nobody waits for stays unforced. */
-    private static final Duration UNAWAITED_SYNC_DELAY = Duration.ofMillis(100);
 
-    /** How much may wait in memory for the device before no more should come. */
+    /** The most unsynced bytes in memory before the journal is overloaded. */
     private static final long UNFORCED_BYTES_MAX = 32 << 20;
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    private final Path directory;
-    private final Setup setup;
     private final JournalOptions options;
+    private final JournalStatus status;
     private final JournalFiles files;
-    private final PendingBlock pendingBlock;
     private final GroupCommit group;
-    private final Checkpointer checkpointer;
+    private final PendingBlock pendingBlock;
+    private final SpaceStatus space;
     private final FileRecycler recycler;
+    private final Checkpointer checkpointer;
+    private final FullDiskCheckpoint replacement;
     private final FullDisk fullDisk;
-    private final FullDiskCheckpoint standIn;
+    private final Committer committer;
     private final JournalClosing closing;
-    private final Core core = new Core();
-    private long position;
-    private long durable;
-    /** Up to where somebody waits for the device. */
-    private long awaitedPosition;
 
-    private boolean checkpointDue;
-    private @Nullable JournalFailedException failure;
-
-    private Journal(Disk disk, Path directory, long start, Setup setup) {
-        this.directory = directory;
-        this.setup = setup;
-        this.options = setup.options;
-        this.files = new JournalFiles(disk, directory, options, setup.salts, start);
-        this.group = new GroupCommit(core, start);
-        this.checkpointer = new Checkpointer(core, disk, directory, start);
-        Preallocation zeroAhead = new Preallocation(core);
-        this.pendingBlock = new PendingBlock(files, group, zeroAhead);
-        this.recycler = new FileRecycler(core, files);
-        this.standIn = new FullDiskCheckpoint(core, group, pendingBlock, checkpointer);
-        this.fullDisk = new FullDisk(core, setup.reserve, zeroAhead, recycler, checkpointer, setup.listener);
-        this.closing = new JournalClosing(core, group, checkpointer, recycler, files);
-        this.position = start;
-        this.durable = start;
+    private Journal(Disk disk, Path directory, long start, JournalSetup setup) {
+        options = setup.options();
+        status = new JournalStatus(setup, directory, this::onFailed);
+        files = new JournalFiles(disk, directory, options, setup.salts(), start);
+        group = new GroupCommit(setup, status, this::onForced, start);
+        Preallocation preallocation = new Preallocation(setup, status, files, this::onPreallocationRefused);
+        pendingBlock = new PendingBlock(files, group, preallocation, start);
+        space = new SpaceStatus(setup.reserve(), preallocation, setup.listener());
+        recycler = new FileRecycler(setup, status, files, space, this::onRecycled);
+        checkpointer =
+                new Checkpointer(setup, status, files, pendingBlock, space, disk, directory, this::onCheckpointEnded);
+        replacement = new FullDiskCheckpoint(status, group, pendingBlock, checkpointer);
+        fullDisk = new FullDisk(setup, status, files, space, recycler, checkpointer, replacement, this::checkpoint);
+        committer = new Committer(setup, status, files, pendingBlock, group, space, recycler, checkpointer, fullDisk);
+        closing = new JournalClosing(setup, status, files, group, recycler, checkpointer, replacement, committer);
     }
-
-    record Setup(
-            JournalOptions options,
-            JournalExecutor lane,
-            SyncExecutor sync,
-            LogListener listener,
-            SpaceReserve reserve,
-            LongSupplier salts) {}
 
     /**
      * Opens a lane's journal after the store was recovered, and makes its directory if there is none. Waits for the device.
@@ -95,10 +74,13 @@ public final class Journal implements SharedLog {
             SpaceReserve reserve)
             throws IOException {
         return open(
-                disk, directory, startPosition, new Setup(options, lane, sync, listener, reserve, RANDOM::nextLong));
+                disk,
+                directory,
+                startPosition,
+                new JournalSetup(options, lane, sync, listener, reserve, RANDOM::nextLong));
     }
 
-    static Journal open(Disk disk, Path directory, long startPosition, Setup setup) throws IOException {
+    static Journal open(Disk disk, Path directory, long startPosition, JournalSetup setup) throws IOException {
         Path parent = Objects.requireNonNull(directory.getParent());
         disk.createDirectories(directory);
         disk.syncDirectory(Objects.requireNonNull(parent.getParent()));
@@ -126,15 +108,11 @@ public final class Journal implements SharedLog {
      */
     @Override
     public long append(long asset, byte type, byte[] bytes, int offset, int length) {
-        if (failure != null) {
-            throw new JournalFailedException("The journal in " + directory + " has failed", failure);
-        }
+        status.ensureAlive();
         if (!pendingBlock.fits(length)) {
             ensureCapacity(length);
         }
-        pendingBlock.add(asset, type, bytes, offset, length);
-        position += BlockFormat.ENTRY_HEADER_BYTES + length;
-        return position;
+        return pendingBlock.add(asset, type, bytes, offset, length);
     }
 
     private void ensureCapacity(int length) {
@@ -142,165 +120,47 @@ public final class Journal implements SharedLog {
             throw new IllegalArgumentException("An entry of " + length
                     + " bytes does not fit into the journal: at most " + BlockFormat.ENTRY_BYTES_MAX);
         }
-        try {
-            if (!isHeldUp()) {
-                placeGathered(isLazy());
-            }
-        } catch (DiskFullException e) {
-            fullDisk.journalLacksSpace();
-        } catch (IOException e) {
-            throw failed("write", e);
-        }
-        if (!pendingBlock.fits(length) && !pendingBlock.growFor(length)) {
-            throw failed("write", new IOException("Too much data waits for space on the device"));
-        }
-    }
-
-    private JournalFailedException failed(String what, Throwable cause) {
-        fail(what, cause);
-        return new JournalFailedException("The journal in " + directory + " has failed", cause);
+        committer.ensureCapacity(length);
     }
 
     @Override
     public long position() {
-        return position;
+        return pendingBlock.position();
     }
 
     @Override
     public long durablePosition() {
-        return durable;
+        return committer.durable();
     }
 
-    /** Up to where the device has everything; with a sync interval it lags behind the durable position. */
+    /** Up to where everything is synced; with a sync interval it lags behind the durable position. */
     public long forcedPosition() {
         return group.forced();
     }
 
-    /** Commits what somebody waits for. */
+    /** Commits entries that a client waits for. */
     public void commit() {
         commit(true);
     }
 
     /**
-     * {@inheritDoc} The listener is notified of a failure. What nobody waits for is written into the page cache and forced a little later:
-     * until then a loss of power can undo it, and a kill of the process only what was gathered after something that somebody waits for.
+     * {@inheritDoc} The listener is notified of a failure. Entries that no client waits for are written into the page cache and synced a little
+     * later. Until then a power loss can undo them; a killed process loses only those that follow an awaited entry.
      */
     @Override
     public void commit(boolean awaited) {
-        if (failure != null || closing.isOver()) {
-            return;
-        }
-        awaitedPosition = awaited ? position : awaitedPosition;
-        if (isHeldUp()) {
-            return;
-        }
-        if (isLazy()) {
-            tryToPlace(true);
-            noteSpace();
-            requestLater(options.syncPolicy().interval());
-            becomeDurable(group.placed());
-        } else {
-            if (awaitedPosition <= group.placed()) {
-                if (!group.hasUnwritten() && !files.areWrittenPastCache(group.isRunning())) {
-                    tryToPlace(true); // otherwise when that has ended
-                }
-            } else if (checkpointDue) {
-                tryToPlace(false);
-            }
-            forceTheRest();
-        }
-        if (checkpointDue && pendingBlock.isEmpty() && failure == null) {
-            beginCheckpoint();
-        }
-    }
-
-    /** A checkpoint holds nothing that the journal does not: what is not logged yet is logged and placed first. */
-    private void beginCheckpoint() {
-        checkpointer.logAll();
-        if (!pendingBlock.isEmpty()) {
-            commit();
-        } else {
-            checkpointDue = false;
-            checkpointer.begin(position);
-        }
-    }
-
-    /** Whether there is no space for what was gathered: a checkpoint takes its place before anything more is written. */
-    private boolean isHeldUp() {
-        return fullDisk.holdsUp() || checkpointer.standsIn();
-    }
-
-    /** With an interval what is written counts as durable. */
-    private boolean isLazy() {
-        return !options.syncPolicy().isAlways();
-    }
-
-    /** Goes on to force what the device does not have yet, at once if somebody waits for it. What runs comes back here at its end. */
-    private void forceTheRest() {
-        if (group.isRunning() || isHeldUp() || failure != null) {
-            return;
-        }
-        if (group.forced() < awaitedPosition || group.hasWaiting()) {
-            forceNow();
-        } else {
-            noteSpace();
-            requestLater(UNAWAITED_SYNC_DELAY);
-        }
-    }
-
-    private void forceNow() {
-        tryToPlace(isLazy());
-        noteSpace();
-        group.request();
-    }
-
-    private void requestLater(Duration delay) {
-        if (group.forced() < position) {
-            group.requestLater(delay);
-        }
-    }
-
-    private void noteSpace() {
-        if (pendingBlock.isEmpty() && !group.lacksSpace() && failure == null) {
-            fullDisk.journalHasSpace();
-        }
-    }
-
-    private void tryToPlace(boolean now) {
-        if (recycler.isRunning() && isFull()) {
-            return; // a spare is on its way
-        }
-        try {
-            placeGathered(now);
-        } catch (DiskFullException e) {
-            fullDisk.journalLacksSpace();
-        } catch (IOException e) {
-            fail("write", e);
-        }
-    }
-
-    /** Gives what was gathered its place in a file, and writes it there {@code now} or with the next force. */
-    private void placeGathered(boolean now) throws IOException {
-        try {
-            if (now) {
-                pendingBlock.write(position);
-            } else {
-                pendingBlock.passOn(position);
-            }
-        } finally {
-            checkpointDue |= pendingBlock.hasFilledAFile();
-        }
+        committer.commit(awaited);
     }
 
     @Override
     public void lackSpace() {
-        fullDisk.storesLackSpace();
+        space.storesLackSpace();
     }
 
-    /** Whether the disk is full, so that the caller should refuse what it can. */
+    /** Whether the disk is full, so that the caller should reject what it can. */
     @Override
     public boolean isFull() {
-        return fullDisk.lasts();
+        return space.isFull();
     }
 
     /**
@@ -309,19 +169,18 @@ public final class Journal implements SharedLog {
      */
     @Override
     public boolean isOverloaded() {
-        boolean waitsInMemory = !isLazy() && position - group.forced() > UNFORCED_BYTES_MAX;
+        boolean waitsInMemory = !committer.hasSyncInterval() && position() - group.forced() > UNFORCED_BYTES_MAX;
         return isFull() || waitsInMemory || files.inUseCount() > options.filesMax();
     }
 
     @Override
     public JournalFigures figures() {
-        return group.figures(position - durable, isOverloaded(), isFull());
+        return group.figures(position() - durablePosition(), isOverloaded(), isFull());
     }
 
     /** Commits, and begins a checkpoint. Everything that was appended must have been applied. */
     public void checkpoint() {
-        checkpointDue = true;
-        commit();
+        committer.checkpoint();
     }
 
     /**
@@ -333,165 +192,61 @@ public final class Journal implements SharedLog {
         closing.begin(whenClosed);
     }
 
-    private void becomeDurable(long to) {
-        if (to > durable) {
-            durable = to;
-            setup.listener.durable(to);
-        }
-    }
-
-    private void fail(String what, Throwable cause) {
-        if (failure != null) {
-            return;
-        }
-        failure = new JournalFailedException(
-                "The " + what + " of the journal in " + directory
-                        + " failed; its streams reject every change until the server is restarted",
-                cause);
-        setup.listener.failed(failure);
-        closing.goOn();
-    }
-
     @Override
     public boolean hasFailed() {
-        return failure != null;
+        return status.hasFailed();
     }
 
-    /** What the parts see. */
-    private final class Core implements JournalCore {
-        @Override
-        public Setup setup() {
-            return setup;
-        }
+    // --- the ends of background work, on the lane. Each of them may be what a close waits for.
 
-        @Override
-        public void onForced(long forced) {
-            checkpointer.onForced(forced);
-            fullDisk.standIn();
-            if (isLazy()) {
-                requestLater(options.syncPolicy().interval());
-            } else {
-                becomeDurable(forced);
-                forceTheRest();
-            }
-            closing.goOn();
-        }
-
-        @Override
-        public void checkpointDone(boolean success) {
-            if (success) {
-                // On a full disk the last file is worth more as a spare: its space is preallocated.
-                recycler.recycle(files.release(checkpointer.finished(), isClosing() || isFull()));
-            }
-            fullDisk.checkpointDone(success);
-            closing.goOn();
-        }
-
-        @Override
-        public void stepEnded() {
-            if (!pendingBlock.isEmpty()) {
-                Journal.this.commit(); // it may have waited for the spare
-            }
-            closing.goOn();
-        }
-
-        @Override
-        public void fail(String what, Throwable cause) {
-            Journal.this.fail(what, cause);
-        }
-
-        @Override
-        public void failFromSync(String what, Throwable cause) {
-            setup.lane.execute(() -> fail(what, cause));
-            if (cause instanceof Error error) {
-                throw error;
-            }
-        }
-
-        @Override
-        public boolean isClosing() {
-            return closing.hasBegun();
-        }
-
-        @Override
-        public boolean isFull() {
-            return Journal.this.isFull();
-        }
-
-        @Override
-        public long position() {
-            return position;
-        }
-
-        @Override
-        public long forced() {
-            return group.forced();
-        }
-
-        @Override
-        public void requestForce() {
-            if (!group.isRunning() && failure == null && !closing.isOver() && !isHeldUp()) {
-                forceNow();
-            }
-        }
-
-        @Override
-        public boolean standIn() {
-            return !closing.isOver() && standIn.begin();
-        }
-
-        @Override
-        public void covered(long to, boolean all) {
-            if (all) {
-                standIn.succeeded(to);
-                if (!group.lacksSpace()) {
-                    fullDisk.journalHasSpace();
-                }
-                becomeDurable(to);
-            } else if (!standIn.failed()) {
-                fail("write", new IOException("Too much data waits for space on the device"));
-            }
-        }
-
-        @Override
-        public boolean lacksSpace() {
-            return group.lacksSpace();
-        }
-
-        @Override
-        public void foundNoSpace() {
+    private void onForced(long forced) {
+        committer.onForced(forced);
+        closing.proceed();
+        if (group.lacksSpace()) {
             fullDisk.journalLacksSpace();
-            closing.goOn();
+            closing.proceed();
         }
+    }
 
-        @Override
-        public boolean hasFailed() {
-            return failure != null;
+    private void onCheckpointEnded(Checkpointer.Result result) {
+        if (result.replacedJournal()) {
+            endReplacement(result.success());
         }
+        result.notifyAssets();
+        if (result.success()) {
+            // On a full disk the last file is worth more as a spare: its space is preallocated.
+            recycler.recycle(files.release(checkpointer.finished(), status.isClosing() || isFull()));
+        }
+        fullDisk.checkpointDone(result.success());
+        closing.proceed();
+        if (!result.success()) {
+            committer.checkpointLater();
+        } else if (checkpointer.isAnotherDue()) {
+            committer.checkpoint();
+        }
+    }
 
-        @Override
-        public boolean hasOlderFiles() {
-            return files.inUseCount() > 1;
+    private void endReplacement(boolean success) {
+        if (success) {
+            replacement.succeeded();
+            committer.onReplaced(checkpointer.finished());
+        } else if (!replacement.failed()) {
+            status.fail("write", Committer.overflow());
         }
+    }
 
-        @Override
-        public @Nullable JournalFile currentFile() {
-            return files.current();
+    private void onRecycled() {
+        if (!pendingBlock.isEmpty()) {
+            commit(); // it may have waited for the spare
         }
+        closing.proceed();
+    }
 
-        @Override
-        public void checkpoint() {
-            Journal.this.checkpoint();
-        }
+    private void onPreallocationRefused() {
+        fullDisk.retryLater();
+    }
 
-        @Override
-        public void commit() {
-            Journal.this.commit();
-        }
-
-        @Override
-        public void retryLater() {
-            fullDisk.lookAgainLater();
-        }
+    private void onFailed() {
+        closing.proceed();
     }
 }

@@ -4,84 +4,81 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a journal ends: with everything forced and a last checkpoint, unless it has failed or there is no space for them. Waits for what runs.
- * Owned by the lane.
+ * Closes a journal after a last sync and checkpoint, unless it has failed or there is no space for them. Waits for background work. Owned by the
+ * lane.
  */
 final class JournalClosing {
-    private final JournalCore journal;
-    private final GroupCommit group;
-    private final Checkpointer checkpointer;
-    private final FileRecycler recycler;
+    private final JournalSetup setup;
+    private final JournalStatus status;
     private final JournalFiles files;
+    private final GroupCommit group;
+    private final FileRecycler recycler;
+    private final Checkpointer checkpointer;
+    private final FullDiskCheckpoint replacement;
+    private final Committer committer;
     private @Nullable Runnable whenClosed;
     private boolean lastCheckpointTried;
-    private boolean lastStandInTried;
-    private boolean over;
+    private boolean lastReplacementTried;
 
     JournalClosing(
-            JournalCore journal,
+            JournalSetup setup,
+            JournalStatus status,
+            JournalFiles files,
             GroupCommit group,
-            Checkpointer checkpointer,
             FileRecycler recycler,
-            JournalFiles files) {
-        this.journal = journal;
-        this.group = group;
-        this.checkpointer = checkpointer;
-        this.recycler = recycler;
+            Checkpointer checkpointer,
+            FullDiskCheckpoint replacement,
+            Committer committer) {
+        this.setup = setup;
+        this.status = status;
         this.files = files;
-    }
-
-    boolean hasBegun() {
-        return whenClosed != null;
-    }
-
-    /** Whether nothing is written any more. */
-    boolean isOver() {
-        return over;
+        this.group = group;
+        this.recycler = recycler;
+        this.checkpointer = checkpointer;
+        this.replacement = replacement;
+        this.committer = committer;
     }
 
     void begin(Runnable then) {
         whenClosed = then;
-        if (!journal.hasFailed()) {
-            journal.checkpoint();
+        status.markClosing();
+        if (!status.hasFailed()) {
+            committer.checkpoint();
         }
-        goOn();
+        proceed();
     }
 
-    /** Something has ended that this may have waited for. */
-    void goOn() {
+    /** Takes the next step if the journal is closing; called whenever background work has ended. */
+    void proceed() {
         Runnable then = whenClosed;
-        if (then == null || over || !journal.hasFailed() && (isBusy() || beginsAnother())) {
+        if (then == null || status.isClosed() || !status.hasFailed() && (isBusy() || beginsAnother())) {
             return;
         }
-        over = true;
+        status.markClosed();
         checkpointer.stop(); // if the journal has failed, one may still run
         // After whatever of this journal may still be on the sync thread.
-        journal.sync().executeLater(() -> {
+        setup.sync().executeLater(() -> {
             closeFiles();
-            journal.lane().execute(then);
+            setup.lane().execute(then);
         });
     }
 
-    /**
-     * What is not in a checkpoint yet is put in one, if need be without the journal; then the
-     * rest is given up, which no client was promised.
-     */
+    /** Tries one more checkpoint for what the last one lacks, then one that replaces the journal. What is left was never acknowledged. */
     private boolean beginsAnother() {
-        if (checkpointer.finished() < journal.position() && !lastCheckpointTried) {
+        if (checkpointer.isBehind() && !lastCheckpointTried) {
             lastCheckpointTried = true;
-            journal.checkpoint();
+            committer.checkpoint();
         }
-        if (!isBusy() && checkpointer.finished() < journal.position() && !lastStandInTried) {
-            lastStandInTried = true;
-            journal.standIn();
+        if (!isBusy() && checkpointer.isBehind() && !lastReplacementTried) {
+            lastReplacementTried = true;
+            replacement.begin();
         }
         return isBusy();
     }
 
     private boolean isBusy() {
-        boolean checkpointGoesOn = checkpointer.isRunning() && !(checkpointer.awaitsForce() && group.lacksSpace());
-        return group.isRunning() || checkpointGoesOn || recycler.isRunning();
+        boolean checkpointProceeds = checkpointer.isRunning() && !(checkpointer.awaitsForce() && group.lacksSpace());
+        return group.isRunning() || checkpointProceeds || recycler.isRunning();
     }
 
     private void closeFiles() {

@@ -6,44 +6,47 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was appended and has no place in a file yet, and how it gets one: in a block that the next force writes, or one that is written
- * at once. Owned by the lane.
+ * The entries that were appended and have no place in a file yet. They get one in a block that the next sync writes, or that is written at once.
+ * Owned by the lane.
  */
 final class PendingBlock {
     private final JournalFiles files;
     private final GroupCommit group;
-    private final Preallocation zeroAhead;
+    private final Preallocation preallocation;
     private BlockWriter block;
-    /** What stands in front of {@link #block} while a checkpoint is to take its place. */
-    private @Nullable BlockWriter standing;
+    /** The entries before {@link #block} that a running {@link FullDiskCheckpoint} is to replace. */
+    private @Nullable BlockWriter cutOff;
 
     private boolean fileFull;
+    private long position;
 
-    PendingBlock(JournalFiles files, GroupCommit group, Preallocation zeroAhead) {
+    PendingBlock(JournalFiles files, GroupCommit group, Preallocation preallocation, long position) {
         this.files = files;
         this.group = group;
-        this.zeroAhead = zeroAhead;
+        this.preallocation = preallocation;
         this.block = group.nextBlock();
+        this.position = position;
+    }
+
+    /** The position after the last entry. */
+    long position() {
+        return position;
     }
 
     boolean isEmpty() {
-        return block.isEmpty() && standing == null;
+        return block.isEmpty() && cutOff == null;
     }
 
-    /** Lets what was gathered so far stand apart from what follows. */
+    /** Separates the entries so far from those that follow. */
     void cut() {
         BlockWriter next = group.nextBlock();
-        standing = block;
+        cutOff = block;
         block = next;
     }
 
-    /**
-     * What stands apart belongs to the rest again.
-     *
-     * @return whether so much may wait in memory
-     */
+    /** Undoes {@link #cut}; false if the entries are too many to keep in memory. */
     boolean rejoin() {
-        BlockWriter first = standing;
+        BlockWriter first = cutOff;
         if (first == null) {
             return true;
         }
@@ -52,14 +55,14 @@ final class PendingBlock {
         }
         group.reuse(new ArrayList<>(List.of(block)));
         block = first;
-        standing = null;
+        cutOff = null;
         return true;
     }
 
-    /** A checkpoint holds what stands apart. */
+    /** Discards the entries before the cut, which a checkpoint has made durable. */
     void dropCut() {
-        BlockWriter needless = standing;
-        standing = null;
+        BlockWriter needless = cutOff;
+        cutOff = null;
         if (needless != null) {
             group.reuse(new ArrayList<>(List.of(needless)));
         }
@@ -75,9 +78,11 @@ final class PendingBlock {
         return block.growFor(length);
     }
 
-    /** Adds an entry, which has to fit. */
-    void add(long asset, byte type, byte[] bytes, int offset, int length) {
+    /** Adds an entry, which has to fit; returns the position after it. */
+    long add(long asset, byte type, byte[] bytes, int offset, int length) {
         block.add(asset, type, bytes, offset, length);
+        position += BlockFormat.ENTRY_HEADER_BYTES + length;
+        return position;
     }
 
     /** Whether a file was full since this was asked last. */
@@ -87,8 +92,8 @@ final class PendingBlock {
         return was;
     }
 
-    /** Hands everything up to {@code position} to the next force, which writes it past the page cache. */
-    void passOn(long position) throws IOException {
+    /** Hands the entries to the next sync, which writes them past the page cache. */
+    void passOn() throws IOException {
         if (!block.isEmpty()) {
             BlockWriter next = group.nextBlock(); // first: there may be no memory for it
             JournalFile file;
@@ -99,18 +104,18 @@ final class PendingBlock {
                 throw e;
             }
             group.add(block, file, position);
-            advance(file, true, position);
+            advance(file, true);
             block = next;
         }
     }
 
-    /** Writes everything up to {@code position} now, into the page cache. */
-    void write(long position) throws IOException {
+    /** Writes the entries now, into the page cache. */
+    void write() throws IOException {
         if (!block.isEmpty()) {
             JournalFile file = place(false);
             block.write();
             group.written(file, position);
-            advance(file, false, position);
+            advance(file, false);
             block = group.after(block);
         }
     }
@@ -132,8 +137,8 @@ final class PendingBlock {
         return next;
     }
 
-    private void advance(JournalFile file, boolean through, long position) {
+    private void advance(JournalFile file, boolean through) {
         file.advance(block.blockBytes(), through, position);
-        zeroAhead.keep(file);
+        preallocation.keep(file);
     }
 }

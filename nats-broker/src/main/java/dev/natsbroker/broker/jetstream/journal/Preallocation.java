@@ -12,14 +12,21 @@ final class Preallocation {
     /** How much is written with one call. */
     private static final int ONE_WRITE = 256 << 10;
 
-    private final JournalCore journal;
+    private final JournalSetup setup;
+    private final JournalStatus status;
+    private final JournalFiles files;
+    private final Runnable onRefused;
     private final int chunkBytes;
     private final ByteBuffer zeros;
     private boolean refused;
 
-    Preallocation(JournalCore journal) {
-        this.journal = journal;
-        chunkBytes = journal.options().zeroChunkBytes();
+    /** @param onRefused runs when a chunk has found no space */
+    Preallocation(JournalSetup setup, JournalStatus status, JournalFiles files, Runnable onRefused) {
+        this.setup = setup;
+        this.status = status;
+        this.files = files;
+        this.onRefused = onRefused;
+        chunkBytes = setup.options().zeroChunkBytes();
         int page = BlockFormat.PAGE_BYTES;
         int bytes = (int) BlockFormat.pageUp(Math.min(chunkBytes, ONE_WRITE));
         zeros = ByteBuffer.allocateDirect(bytes + page).alignedSlice(page);
@@ -40,36 +47,40 @@ final class Preallocation {
         refused = true;
     }
 
-    /** The next try may be made at once. */
-    void forgetRefusal() {
+    /** There is space again. */
+    void resume() {
         refused = false;
+        JournalFile current = files.current();
+        if (current != null) {
+            keep(current);
+        }
     }
 
     /** Has the next chunk of {@code file} written if there is little left. */
     void keep(JournalFile file) {
-        if (!refused && file.planZeros(chunkBytes, ahead(journal.options()))) {
-            journal.sync().executeLater(() -> write(file));
+        if (!refused && file.planZeros(chunkBytes, ahead(setup.options()))) {
+            setup.sync().executeLater(() -> write(file));
         }
     }
 
     private void write(JournalFile file) {
         try {
             file.writeZeros(zeros);
-            journal.lane().execute(() -> written(file));
+            setup.lane().execute(() -> written(file));
         } catch (DiskFullException e) {
-            journal.lane().execute(() -> {
+            setup.lane().execute(() -> {
                 file.zerosDone(false);
                 refused = true;
-                journal.retryLater();
+                onRefused.run();
             });
         } catch (Throwable e) {
-            journal.failFromSync("write", e);
+            status.failFromSync("write", e);
         }
     }
 
     private void written(JournalFile file) {
         file.zerosDone(true);
-        if (file == journal.currentFile() && !journal.hasFailed() && !journal.isClosing()) {
+        if (file == files.current() && status.isActive()) {
             keep(file);
         }
     }

@@ -74,7 +74,7 @@ final class JournalRig {
                 disk,
                 directory,
                 recovery.startPosition(),
-                new Journal.Setup(options, owner, sync, owner, reserve, salts::nextLong));
+                new JournalSetup(options, owner, sync, owner, reserve, salts::nextLong));
     }
 
     /** Appends the next number to an asset. */

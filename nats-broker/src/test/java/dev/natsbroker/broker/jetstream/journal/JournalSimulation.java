@@ -124,7 +124,7 @@ final class JournalSimulation {
                     disk,
                     lane(i),
                     recovery.startPosition(),
-                    new Journal.Setup(options, state.lane, sync, state.lane, reserve, random::nextLong));
+                    new JournalSetup(options, state.lane, sync, state.lane, reserve, random::nextLong));
             state.start = recovery.startPosition();
             state.confirmed = state.start;
             opened.add(state);

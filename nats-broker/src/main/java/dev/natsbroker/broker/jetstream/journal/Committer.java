@@ -1,0 +1,252 @@
+package dev.natsbroker.broker.jetstream.journal;
+
+import dev.natsbroker.broker.disk.DiskFullException;
+import java.io.IOException;
+import java.time.Duration;
+
+/**
+ * Decides when the pending entries are written and synced, and when a checkpoint begins, and reports what is durable. Owned by the lane.
+ *
+ * <p>Entries that a client waits for are written past the page cache by the next sync. Other entries, and with a sync interval all, are written
+ * into the page cache by the lane and synced later.
+ */
+final class Committer {
+    /** How long entries that no client waits for stay unsynced. */
+    private static final Duration UNAWAITED_SYNC_DELAY = Duration.ofMillis(100);
+
+    private final JournalSetup setup;
+    private final JournalStatus status;
+    private final JournalFiles files;
+    private final PendingBlock pendingBlock;
+    private final GroupCommit group;
+    private final SpaceStatus space;
+    private final FileRecycler recycler;
+    private final Checkpointer checkpointer;
+    private final FullDisk fullDisk;
+    private final DelayedTask delayedForce;
+    private final DelayedTask checkpointRetry;
+    private long durable;
+
+    /** Up to where a client waits for the sync. */
+    private long awaitedPosition;
+
+    private boolean checkpointDue;
+
+    Committer(
+            JournalSetup setup,
+            JournalStatus status,
+            JournalFiles files,
+            PendingBlock pendingBlock,
+            GroupCommit group,
+            SpaceStatus space,
+            FileRecycler recycler,
+            Checkpointer checkpointer,
+            FullDisk fullDisk) {
+        this.setup = setup;
+        this.status = status;
+        this.files = files;
+        this.pendingBlock = pendingBlock;
+        this.group = group;
+        this.space = space;
+        this.recycler = recycler;
+        this.checkpointer = checkpointer;
+        this.fullDisk = fullDisk;
+        this.delayedForce = new DelayedTask(setup.lane(), this::requestForce);
+        this.checkpointRetry = new DelayedTask(setup.lane(), this::checkpointIfActive);
+        this.durable = pendingBlock.position();
+    }
+
+    long durable() {
+        return durable;
+    }
+
+    /** With a sync interval, entries count as durable when they are written. */
+    boolean hasSyncInterval() {
+        return !setup.options().syncPolicy().isAlways();
+    }
+
+    /** Makes space in the pending block for an entry that does not fit; throws if the journal fails at that. */
+    void ensureCapacity(int length) {
+        try {
+            if (!isBlocked()) {
+                place(hasSyncInterval());
+            }
+        } catch (DiskFullException e) {
+            fullDisk.journalLacksSpace();
+        } catch (IOException e) {
+            throw status.failWith("write", e);
+        }
+        if (!pendingBlock.fits(length) && !pendingBlock.growFor(length)) {
+            throw status.failWith("write", overflow());
+        }
+    }
+
+    static IOException overflow() {
+        return new IOException("Too much data waits for space on the device");
+    }
+
+    /** See {@link SharedLog#commit}. */
+    void commit(boolean awaited) {
+        if (status.hasFailed() || status.isClosed()) {
+            return;
+        }
+        awaitedPosition = awaited ? pendingBlock.position() : awaitedPosition;
+        if (isBlocked()) {
+            return;
+        }
+        if (hasSyncInterval()) {
+            tryToPlace(true);
+            reportSpace();
+            forceLater(setup.options().syncPolicy().interval());
+            becomeDurable(group.placed());
+        } else {
+            if (awaitedPosition <= group.placed()) {
+                if (!group.hasUnwritten() && !files.areWrittenPastCache(group.isRunning())) {
+                    tryToPlace(true); // otherwise when that write has ended
+                }
+            } else if (checkpointDue) {
+                tryToPlace(false);
+            }
+            forceTheRest();
+        }
+        if (checkpointDue && pendingBlock.isEmpty() && !status.hasFailed()) {
+            beginCheckpoint();
+        }
+    }
+
+    /** Commits, and begins a checkpoint as soon as nothing is pending. */
+    void checkpoint() {
+        checkpointDue = true;
+        commit(true);
+    }
+
+    /** Retries a checkpoint that found no space, after the retry delay. */
+    void checkpointLater() {
+        if (!status.isClosing()) {
+            checkpointRetry.schedule(setup.options().retryDelay());
+        }
+    }
+
+    private void checkpointIfActive() {
+        if (status.isActive()) {
+            checkpoint();
+        }
+    }
+
+    /** A checkpoint must not be ahead of the journal, so changes that are not logged yet are logged and placed first. */
+    private void beginCheckpoint() {
+        checkpointer.logAll();
+        if (!pendingBlock.isEmpty()) {
+            commit(true);
+            return;
+        }
+        checkpointDue = false;
+        if (checkpointer.begin()) {
+            requestForce();
+            resumeCheckpoint(group.forced());
+        }
+    }
+
+    /** Lets a checkpoint that waits for the journal write its files, or requests the sync that it still needs. */
+    private void resumeCheckpoint(long forced) {
+        // The sync that just ended may have begun before the checkpoint. One that found no space is retried later.
+        if (checkpointer.awaitsForce() && !checkpointer.writeIfForced(forced) && !group.lacksSpace()) {
+            requestForce();
+        }
+    }
+
+    /** A sync has ended, and everything up to {@code forced} is on the disk. */
+    void onForced(long forced) {
+        resumeCheckpoint(forced);
+        fullDisk.replaceJournalIfDue();
+        if (hasSyncInterval()) {
+            forceLater(setup.options().syncPolicy().interval());
+        } else {
+            becomeDurable(forced);
+            forceTheRest();
+        }
+    }
+
+    /** A {@link FullDiskCheckpoint} has made everything up to {@code position} durable. */
+    void onReplaced(long position) {
+        if (!group.lacksSpace()) {
+            fullDisk.journalHasSpace();
+        }
+        becomeDurable(position);
+    }
+
+    /** Whether the pending entries found no space. Nothing is written until a checkpoint has replaced them. */
+    private boolean isBlocked() {
+        return space.isJournalFull() || checkpointer.replacesJournal();
+    }
+
+    /** Syncs what is left, at once if a client waits for it. A sync that is running calls this again at its end. */
+    private void forceTheRest() {
+        if (group.isRunning() || isBlocked() || status.hasFailed()) {
+            return;
+        }
+        if (group.forced() < awaitedPosition || group.hasWaiting()) {
+            forceNow();
+        } else {
+            reportSpace();
+            forceLater(UNAWAITED_SYNC_DELAY);
+        }
+    }
+
+    private void requestForce() {
+        if (!group.isRunning() && !status.hasFailed() && !status.isClosed() && !isBlocked()) {
+            forceNow();
+        }
+    }
+
+    private void forceNow() {
+        tryToPlace(hasSyncInterval());
+        reportSpace();
+        group.request();
+    }
+
+    private void forceLater(Duration delay) {
+        if (group.forced() < pendingBlock.position()) {
+            delayedForce.schedule(delay);
+        }
+    }
+
+    private void reportSpace() {
+        if (pendingBlock.isEmpty() && !group.lacksSpace() && !status.hasFailed()) {
+            fullDisk.journalHasSpace();
+        }
+    }
+
+    private void tryToPlace(boolean writeNow) {
+        if (recycler.isRunning() && space.isFull()) {
+            return; // a spare file is being prepared
+        }
+        try {
+            place(writeNow);
+        } catch (DiskFullException e) {
+            fullDisk.journalLacksSpace();
+        } catch (IOException e) {
+            status.fail("write", e);
+        }
+    }
+
+    /** Gives the pending block its place in a file, and writes it now or with the next sync. */
+    private void place(boolean writeNow) throws IOException {
+        try {
+            if (writeNow) {
+                pendingBlock.write();
+            } else {
+                pendingBlock.passOn();
+            }
+        } finally {
+            checkpointDue |= pendingBlock.hasFilledAFile();
+        }
+    }
+
+    private void becomeDurable(long position) {
+        if (position > durable) {
+            durable = position;
+            setup.listener().durable(position);
+        }
+    }
+}

@@ -1,0 +1,21 @@
+package dev.natsbroker.broker.jetstream.journal;
+
+import java.util.function.LongSupplier;
+
+/**
+ * What a journal is opened with.
+ *
+ * @param options its sizes and sync policy
+ * @param lane the thread that owns it
+ * @param sync runs what blocks on the disk
+ * @param listener is notified on the lane
+ * @param reserve deleted when the disk is full
+ * @param salts a random number for each use of a file
+ */
+record JournalSetup(
+        JournalOptions options,
+        JournalExecutor lane,
+        SyncExecutor sync,
+        LogListener listener,
+        SpaceReserve reserve,
+        LongSupplier salts) {}

@@ -1,0 +1,58 @@
+package dev.natsbroker.broker.jetstream.journal;
+
+/** Whether the disk is full, and who has found that. {@link FullDisk} acts on it. Owned by the lane. */
+final class SpaceStatus {
+    private final SpaceReserve reserve;
+    private final Preallocation preallocation;
+    private final LogListener listener;
+    private boolean isJournalFull;
+    private boolean areStoresFull;
+    private boolean reportedFull;
+
+    SpaceStatus(SpaceReserve reserve, Preallocation preallocation, LogListener listener) {
+        this.reserve = reserve;
+        this.preallocation = preallocation;
+        this.listener = listener;
+    }
+
+    boolean isFull() {
+        return isJournalFull || areStoresFull || preallocation.isRefused() || reserve.isMissing();
+    }
+
+    /** Whether the journal has no space for the pending entries. */
+    boolean isJournalFull() {
+        return isJournalFull;
+    }
+
+    void journalLacksSpace() {
+        isJournalFull = true;
+        preallocation.pause();
+        report();
+    }
+
+    void journalHasSpace() {
+        isJournalFull = false;
+    }
+
+    void storesLackSpace() {
+        areStoresFull = true;
+        report();
+    }
+
+    void storesHaveSpace() {
+        areStoresFull = false;
+    }
+
+    /** The reserve is back: preallocation resumes. */
+    void reserveRestored() {
+        preallocation.resume();
+        report();
+    }
+
+    private void report() {
+        if (reportedFull != isFull()) {
+            reportedFull = !reportedFull;
+            listener.full(reportedFull);
+        }
+    }
+}
