@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.journal;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.disk.SmallFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -16,11 +17,12 @@ import java.nio.file.Path;
  * └───────┴──────┴─────┴─────────┴─────────┘
  * </pre>
  *
- * It is replaced as a whole: written beside, forced, renamed.
+ * It is replaced atomically.
  */
 final class CheckpointMarker {
     static final long MAGIC = 0x4E415453_434B5054L;
     static final String NAME = "checkpoint";
+    static final String TEMPORARY = ".new";
 
     private CheckpointMarker() {}
 
@@ -31,13 +33,7 @@ final class CheckpointMarker {
         marker.putInt(BlockFormat.FILE_VERSION, BlockFormat.VERSION);
         marker.putLong(BlockFormat.FILE_GENERATION, position);
         marker.putInt(BlockFormat.FILE_CRC, FileId.checksum(marker.array()));
-        Path fresh = directory.resolve(NAME + ".new");
-        try (DiskFile file = disk.open(fresh)) {
-            file.write(marker, 0);
-            file.force();
-        }
-        disk.move(fresh, directory.resolve(NAME));
-        disk.syncDirectory(directory);
+        SmallFiles.replaceDurably(disk, directory.resolve(NAME), TEMPORARY, marker);
     }
 
     /** What the marker says: the position, {@link #MISSING} or {@link #DAMAGED}. */

@@ -159,7 +159,7 @@ final class LaneRecovery {
 
     private static boolean isOurs(String name, @Nullable FileId id) {
         return name.equals(CheckpointMarker.NAME)
-                || name.equals(CheckpointMarker.NAME + ".new")
+                || name.equals(CheckpointMarker.NAME + CheckpointMarker.TEMPORARY)
                 || id != null
                         && (name.endsWith(BlockFormat.SPARE)
                                 || name.endsWith(BlockFormat.DAMAGED)

@@ -4,10 +4,10 @@ import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.disk.LostWritesException;
+import dev.natsbroker.broker.disk.SmallFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 
 /**
  * The frame of the store's small files, which are replaced as a whole. Little-endian; the frame is the same in every version.
@@ -103,32 +103,14 @@ record FileFrame(byte kind, long asset, byte[] bytes) {
         return new FileFrame(kind, Bytes.getLong(bytes, ASSET_AT), bytes);
     }
 
-    /** Writes and forces {@code bytes} as a temporary file beside {@code path}; {@link #publish} makes it the file. */
-    static void prepare(Disk disk, Path path, byte[] bytes) throws IOException {
-        Path temporary = temporary(path);
-        disk.delete(temporary);
-        try (DiskFile file = disk.open(temporary)) {
-            file.write(ByteBuffer.wrap(bytes), 0);
-            file.force();
-        } catch (DiskFullException e) {
-            disk.delete(temporary); // what little there was space for is needed
-            throw e;
+    /** Replaces a file atomically; durable once the directory is synced. */
+    static void replace(Disk disk, Path path, byte[] bytes) throws IOException {
+        try {
+            SmallFiles.replace(disk, path, TEMPORARY, ByteBuffer.wrap(bytes));
         } catch (LostWritesException e) {
-            disk.delete(temporary);
-            // Nobody needs this file: the next try writes all of it into a new one.
+            // No other writes are lost with the temporary file, and the next attempt writes all of it again.
             throw e.isLackOfSpace() ? new DiskFullException("No space to write " + path, e) : e;
         }
-    }
-
-    /** Replaces the file by the prepared one; durable after the directory was synced. */
-    static void publish(Disk disk, Path path) throws IOException {
-        disk.move(temporary(path), path);
-    }
-
-    /** Writes, forces and replaces; durable after the directory was synced. */
-    static void replace(Disk disk, Path path, byte[] bytes) throws IOException {
-        prepare(disk, path, bytes);
-        publish(disk, path);
     }
 
     /** Puts a file out of the way that cannot be read: it is reported once, and never deleted or overwritten. */
@@ -146,18 +128,12 @@ record FileFrame(byte kind, long asset, byte[] bytes) {
         }
     }
 
-    /** Whether it is a temporary file of {@link #prepare}, left by a crash. */
+    /** Whether it is a temporary file of {@link #replace}, left by a crash. */
     static boolean isTemporary(Path path) {
         return path.toString().endsWith(TEMPORARY);
     }
 
-    static Path temporary(Path path) {
-        return path.resolveSibling(path.getFileName() + TEMPORARY);
-    }
-
     private static int checksum(byte[] bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, bytes.length - TRAILER);
-        return (int) crc.getValue();
+        return SmallFiles.checksum(ByteBuffer.wrap(bytes, 0, bytes.length - TRAILER));
     }
 }
