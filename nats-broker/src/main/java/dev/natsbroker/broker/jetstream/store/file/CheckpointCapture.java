@@ -7,41 +7,17 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Captures what a checkpoint has to write from all parts of a store. Owned by the stream's lane. */
-final class CheckpointCapture {
-
-    private final StoreContext context;
-    private final StoreHealth health;
-    private final MessageTotals totals;
-    private final StoreProgress progress;
-    private final DamageLog damage;
-    private final MissingData missing;
-    private final SegmentCapture segmentCapture;
-    private final StreamDescription description;
-    private final Consumers consumers;
-    private final StreamExtras extras;
-
-    CheckpointCapture(
-            StoreContext context,
-            StoreHealth health,
-            MessageTotals totals,
-            StoreProgress progress,
-            DamageLog damage,
-            MissingData missing,
-            SegmentCapture segmentCapture,
-            StreamDescription description,
-            Consumers consumers,
-            StreamExtras extras) {
-        this.context = context;
-        this.health = health;
-        this.totals = totals;
-        this.progress = progress;
-        this.damage = damage;
-        this.missing = missing;
-        this.segmentCapture = segmentCapture;
-        this.description = description;
-        this.consumers = consumers;
-        this.extras = extras;
-    }
+record CheckpointCapture(
+        StoreContext context,
+        StoreHealth health,
+        MessageTotals totals,
+        StoreProgress progress,
+        DamageLog damage,
+        MissingData missing,
+        SegmentCapture segmentCapture,
+        StreamDescription description,
+        Consumers consumers,
+        StreamExtras extras) {
 
     /** Captures a checkpoint. If the store has failed, writing it fails, and so does the journal, which must keep the entries. */
     CheckpointWork begin(long position) {

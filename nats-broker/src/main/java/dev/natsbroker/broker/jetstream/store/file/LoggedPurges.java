@@ -12,40 +12,18 @@ import org.jspecify.annotations.Nullable;
  * meanwhile do not change the result: new messages lie after its range, and other removals would have happened anyway. A checkpoint between two
  * steps covers the entry but only a part of the purge, so the next step logs it again.
  */
-final class LoggedPurges {
+record LoggedPurges(
+        StoreHealth health,
+        JournalEntries entries,
+        SubjectTable table,
+        Segments segments,
+        SegmentWriter writer,
+        MessageTotals totals,
+        StoreProgress progress,
+        SubjectSearch search,
+        MessageChanges changes) {
     /** Up to this many messages to keep are searched one by one, more by segment. */
     private static final int FEW_KEPT = 64;
-
-    private final StoreHealth health;
-    private final JournalEntries entries;
-    private final SubjectTable table;
-    private final Segments segments;
-    private final SegmentWriter writer;
-    private final MessageTotals totals;
-    private final StoreProgress progress;
-    private final SubjectSearch search;
-    private final MessageChanges changes;
-
-    LoggedPurges(
-            StoreHealth health,
-            JournalEntries entries,
-            SubjectTable table,
-            Segments segments,
-            SegmentWriter writer,
-            MessageTotals totals,
-            StoreProgress progress,
-            SubjectSearch search,
-            MessageChanges changes) {
-        this.health = health;
-        this.entries = entries;
-        this.table = table;
-        this.segments = segments;
-        this.writer = writer;
-        this.totals = totals;
-        this.progress = progress;
-        this.search = search;
-        this.changes = changes;
-    }
 
     Purge begin(byte[] filter, long belowSequence, long keep) {
         health.ensureAlive();

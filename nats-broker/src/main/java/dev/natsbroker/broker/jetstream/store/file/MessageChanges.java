@@ -10,34 +10,15 @@ import java.util.Objects;
  * Applies logged effects to the messages of a stream: the same code for a change that was just logged and for one that is replayed. Owned
  * by the stream's lane.
  */
-final class MessageChanges {
-    private final SubjectTable table;
-    private final Segments segments;
-    private final SegmentWriter writer;
-    private final MessageTotals totals;
-    private final StoreProgress progress;
-    private final DamageLog damage;
-    private final SubjectSearch search;
-    private final MessageRemoval removal;
-
-    MessageChanges(
-            SubjectTable table,
-            Segments segments,
-            SegmentWriter writer,
-            MessageTotals totals,
-            StoreProgress progress,
-            DamageLog damage,
-            SubjectSearch search,
-            MessageRemoval removal) {
-        this.table = table;
-        this.segments = segments;
-        this.writer = writer;
-        this.totals = totals;
-        this.progress = progress;
-        this.damage = damage;
-        this.search = search;
-        this.removal = removal;
-    }
+record MessageChanges(
+        SubjectTable table,
+        Segments segments,
+        SegmentWriter writer,
+        MessageTotals totals,
+        StoreProgress progress,
+        DamageLog damage,
+        SubjectSearch search,
+        MessageRemoval removal) {
 
     /** Takes over the record that stands in the tail at {@code at}. */
     void append(int at, int length) {

@@ -9,36 +9,16 @@ import java.util.List;
 import java.util.Objects;
 
 /** Applies the messages and deletions that another replica has sent. Owned by the stream's lane, except for {@link Batch#write}. */
-final class MessageRepair {
+record MessageRepair(
+        Segments segments,
+        SegmentWriter writer,
+        MessageTotals totals,
+        DamageLog damage,
+        MissingData missing,
+        MessageChanges changes,
+        MessageRemoval removal,
+        SegmentPatches patches) {
     private static final byte[] EVERYTHING = {'>'};
-
-    private final Segments segments;
-    private final SegmentWriter writer;
-    private final MessageTotals totals;
-    private final DamageLog damage;
-    private final MissingData missing;
-    private final MessageChanges changes;
-    private final MessageRemoval removal;
-    private final SegmentPatches patches;
-
-    MessageRepair(
-            Segments segments,
-            SegmentWriter writer,
-            MessageTotals totals,
-            DamageLog damage,
-            MissingData missing,
-            MessageChanges changes,
-            MessageRemoval removal,
-            SegmentPatches patches) {
-        this.segments = segments;
-        this.writer = writer;
-        this.totals = totals;
-        this.damage = damage;
-        this.missing = missing;
-        this.changes = changes;
-        this.removal = removal;
-        this.patches = patches;
-    }
 
     /**
      * The records of some pages, ready to be written.

@@ -7,41 +7,21 @@ import java.util.List;
 import java.util.Optional;
 
 /** Answers the {@link RepairRequest} of another replica with what this one has, and lists what it lacks, too. Owned by the stream's lane. */
-final class RepairSource {
+record RepairSource(
+        Segments segments,
+        MessageTotals totals,
+        DamageLog damage,
+        MissingData missing,
+        MessageReading reading,
+        StreamDescription description,
+        Consumers consumers,
+        StreamExtras extras) {
     /** So that neither lane is held up by the deletions of one page. */
     private static final int GAPS_MAX = 8 << 10;
 
     private static final int GAP_BYTES = 4;
 
     private static final int IDS_AT_ONCE = 256;
-
-    private final Segments segments;
-    private final MessageTotals totals;
-    private final DamageLog damage;
-    private final MissingData missing;
-    private final MessageReading reading;
-    private final StreamDescription description;
-    private final Consumers consumers;
-    private final StreamExtras extras;
-
-    RepairSource(
-            Segments segments,
-            MessageTotals totals,
-            DamageLog damage,
-            MissingData missing,
-            MessageReading reading,
-            StreamDescription description,
-            Consumers consumers,
-            StreamExtras extras) {
-        this.segments = segments;
-        this.totals = totals;
-        this.damage = damage;
-        this.missing = missing;
-        this.reading = reading;
-        this.description = description;
-        this.consumers = consumers;
-        this.extras = extras;
-    }
 
     /** The answer to another replica; the store has applied the log up to {@code position}. */
     RepairPage answer(RepairRequest request, long position) {

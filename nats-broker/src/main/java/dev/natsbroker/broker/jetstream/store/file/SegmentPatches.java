@@ -20,40 +20,18 @@ import org.jspecify.annotations.Nullable;
  * Inserts records from another replica, as a new segment or as the next generation of the segment that covers their sequences. A patch is planned
  * and installed on the stream's lane, and written in the background. No checkpoint may run meanwhile; the next one syncs the file and names it.
  */
-final class SegmentPatches {
+record SegmentPatches(
+        StoreContext context,
+        SubjectTable table,
+        Segments segments,
+        SegmentReader reader,
+        SegmentWriter writer,
+        MessageTotals totals,
+        StoreProgress progress,
+        MissingData missing,
+        MessageRemoval removal) {
     /** The index has an entry for each sequence, also where there is no message. */
     private static final int SPAN_MAX = Segments.SPAN_MAX / 4;
-
-    private final StoreContext context;
-    private final SubjectTable table;
-    private final Segments segments;
-    private final SegmentReader reader;
-    private final SegmentWriter writer;
-    private final MessageTotals totals;
-    private final StoreProgress progress;
-    private final MissingData missing;
-    private final MessageRemoval removal;
-
-    SegmentPatches(
-            StoreContext context,
-            SubjectTable table,
-            Segments segments,
-            SegmentReader reader,
-            SegmentWriter writer,
-            MessageTotals totals,
-            StoreProgress progress,
-            MissingData missing,
-            MessageRemoval removal) {
-        this.context = context;
-        this.table = table;
-        this.segments = segments;
-        this.reader = reader;
-        this.writer = writer;
-        this.totals = totals;
-        this.progress = progress;
-        this.missing = missing;
-        this.removal = removal;
-    }
 
     /**
      * The patches for records that rise, and lie before the newest segment.

@@ -5,40 +5,17 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** Fills the parts of a store from its files when it is opened. Used by one thread, once. */
-final class StoreLoading {
-    private final StoreContext context;
-    private final StoreProgress progress;
-    private final DamageLog damage;
-    private final MissingData missing;
-    private final StoreRecovery recovery;
-    private final StreamReplay replay;
-    private final InventoryCheck inventoryCheck;
-    private final StreamDescription description;
-    private final Consumers consumers;
-    private final StreamExtras extras;
-
-    StoreLoading(
-            StoreContext context,
-            StoreProgress progress,
-            DamageLog damage,
-            MissingData missing,
-            StoreRecovery recovery,
-            StreamReplay replay,
-            InventoryCheck inventoryCheck,
-            StreamDescription description,
-            Consumers consumers,
-            StreamExtras extras) {
-        this.context = context;
-        this.progress = progress;
-        this.damage = damage;
-        this.missing = missing;
-        this.recovery = recovery;
-        this.replay = replay;
-        this.inventoryCheck = inventoryCheck;
-        this.description = description;
-        this.consumers = consumers;
-        this.extras = extras;
-    }
+record StoreLoading(
+        StoreContext context,
+        StoreProgress progress,
+        DamageLog damage,
+        MissingData missing,
+        StoreRecovery recovery,
+        StreamReplay replay,
+        InventoryCheck inventoryCheck,
+        StreamDescription description,
+        Consumers consumers,
+        StreamExtras extras) {
 
     /** Loads a store without replicas. If it had some, the caller gives up what is missing. */
     void loadAlone() throws IOException {
