@@ -9,6 +9,7 @@ import dev.natsbroker.broker.jetstream.journal.LogRecovery;
 import dev.natsbroker.broker.jetstream.journal.RecoveryReport;
 import dev.natsbroker.broker.jetstream.store.file.ConsumerStates;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
+import dev.natsbroker.broker.jetstream.store.file.StoreAsset;
 import dev.natsbroker.broker.jetstream.store.file.UnreadableStoreException;
 import dev.natsbroker.broker.json.GoJsonException;
 import dev.natsbroker.broker.runtime.ServerLog;
@@ -39,8 +40,11 @@ final class JetStreamRecovery {
         }
 
         void endReplay(boolean journalLacksItsEnd, long unknownBytes) {
-            store.endReplay(
-                    journalLacksItsEnd, unknownBytes, definition.config().mirror() != null);
+            store.asset()
+                    .endReplay(
+                            journalLacksItsEnd,
+                            unknownBytes,
+                            definition.config().mirror() != null);
         }
     }
 
@@ -80,8 +84,9 @@ final class JetStreamRecovery {
     void run(Streams streams) throws IOException {
         boolean logsAreWhole = logs.scan();
         openAll(streams.find(), logsAreWhole);
-        Map<Long, FileStreamStore> byAsset = new HashMap<>();
-        recovered.forEach(each -> byAsset.put(each.store().assetId(), each.store()));
+        Map<Long, StoreAsset> byAsset = new HashMap<>();
+        recovered.forEach(
+                each -> byAsset.put(each.store().assetId(), each.store().asset()));
         RecoveryReport report = logs.replay(byAsset::get);
         recovered.replaceAll(Recovered::withReplayedDefinition);
         boolean isMissing = logs.isMissing();
@@ -92,13 +97,13 @@ final class JetStreamRecovery {
                             + " is missing, but there are streams: what they were given"
                             + " since their last checkpoint is lost. If you have it, stop the server now and put back the whole store");
         }
-        recovered.forEach(each -> logs.startBehind(each.store().highestPosition()));
+        recovered.forEach(each -> logs.startBehind(each.store().asset().highestPosition()));
         report(report);
         if (!unreadable.isEmpty() && report.skippedEntries() > 0) {
             Path kept = root.keepJournal(logs.startPosition());
             log.warn("JetStream: a copy of the journal with what belongs to unreadable streams is kept in " + kept);
         }
-        logs.finish(recovered.stream().map(Recovered::store).toList(), laneCount, workers);
+        logs.finish(recovered.stream().map(each -> each.store().asset()).toList(), laneCount, workers);
         startPosition = logs.startPosition();
     }
 

@@ -77,7 +77,7 @@ public final class GroupLeader {
                 return Retries.unavailable();
             }
             copy.stop();
-            Objects.requireNonNull(stores.store(number)).logAll();
+            Objects.requireNonNull(stores.store(number)).asset().logAll();
             long position = stores.log().position();
             return stores.committed(position).thenApply(committed -> position);
         });

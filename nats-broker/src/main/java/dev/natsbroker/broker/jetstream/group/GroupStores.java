@@ -116,7 +116,7 @@ final class GroupStores implements BlockLog.Listener {
         FileStreamStore store = opened.store();
         StreamReplica copy = attached.copyOf(store, opened.definition());
         members.put(store.assetId(), new Member(store, copy));
-        highestStored = Math.max(highestStored, store.highestPosition());
+        highestStored = Math.max(highestStored, store.asset().highestPosition());
         return copy;
     }
 
@@ -229,8 +229,9 @@ final class GroupStores implements BlockLog.Listener {
                             ? member
                             : members.get(block.asset());
                     if (member != null) {
-                        member.store.replay(
-                                block.type(), block.array(), block.offset(), block.length(), block.position());
+                        member.store
+                                .asset()
+                                .replay(block.type(), block.array(), block.offset(), block.length(), block.position());
                     }
                 }
             }
@@ -335,11 +336,11 @@ final class GroupStores implements BlockLog.Listener {
                 members.values().stream().map(Member::store).toList();
         newStores = 0;
         attached.commits().logAll();
-        stores.forEach(FileStreamStore::logAll);
+        stores.forEach(store -> store.asset().logAll());
         log.propose();
         List<JournaledAsset.CheckpointWork> works = stores.stream()
-                .filter(FileStreamStore::isDirty)
-                .map(store -> store.checkpoint(log.position()))
+                .filter(store -> store.asset().isDirty())
+                .map(store -> store.asset().checkpoint(log.position()))
                 .toList();
         List<FileStreamStore> leftOut = List.copyOf(dropped);
         GroupNote note = new GroupNote(

@@ -60,7 +60,7 @@ final class RepairPages {
                     if (store == null || !stores.canAnswer(question.store, question.position)) {
                         return Retries.unavailable();
                     }
-                    store.logAll();
+                    store.asset().logAll();
                     byte[] page = store.repair()
                             .answer(question.request, stores.log().position())
                             .toBytes();

@@ -32,7 +32,7 @@ public record FileStorage(LaneResources lane, LaneLog log, FileStreamStore store
         compress(config);
         store.cache(log.readCache());
         store.share(log.tails());
-        log.log().register(store);
+        log.log().register(store.asset());
     }
 
     private void compress(StreamConfig config) {
@@ -110,7 +110,7 @@ public record FileStorage(LaneResources lane, LaneLog log, FileStreamStore store
 
     @Override
     public void delete() {
-        log.unregister(store); // first: no checkpoint may touch files that are gone
+        log.unregister(store.asset()); // first: no checkpoint may touch files that are gone
         store.delete();
     }
 }

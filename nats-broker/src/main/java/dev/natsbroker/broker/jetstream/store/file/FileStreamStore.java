@@ -1,7 +1,5 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
-import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
-import dev.natsbroker.broker.jetstream.journal.JournaledAsset.CheckpointWork;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.DedupeTable;
 import dev.natsbroker.broker.jetstream.store.DurableState;
@@ -24,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * {@link StoreParts} wires. Owned by the stream's lane.
  *
  * <p>Each change is appended to the journal first and is durable when the journal is; the files are written without a sync, and synced by the
- * journal's checkpoints. After a crash the store opens at its last checkpoint and gets the rest from {@link #replay}.
+ * journal's checkpoints. After a crash the store opens at its last checkpoint and gets the rest from {@link StoreAsset#replay}.
  *
  * <p>Errors: {@link dev.natsbroker.broker.jetstream.store.StoreFullException} if there is no space for an append (nothing is logged then);
  * {@link StoreFailedException} from every change after a write or a sync has failed for another reason. Damaged records are skipped and
  * reported by {@link #damage}. The format is in docs/store-format.md.
  */
-public final class FileStreamStore implements StreamStore, JournaledAsset {
+public final class FileStreamStore implements StreamStore {
     private final StoreParts parts;
     private boolean used;
 
@@ -60,10 +58,10 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
     }
 
     /**
-     * Opens a stream as its last checkpoint left it; the journal is to be {@linkplain #replay replayed} then.
+     * Opens a stream as its last checkpoint left it; the journal is to be {@linkplain StoreAsset#replay replayed} then.
      *
      * @param states makes the consumers' states
-     * @param journalIsWhole whether the journal has everything since that checkpoint; else {@link #endReplay} looks for the rest elsewhere
+     * @param journalIsWhole whether the journal has everything since that checkpoint; else {@link StoreAsset#endReplay} looks for the rest elsewhere
      * @throws UnreadableStoreException if this is no stream's directory that this version can read; nothing is changed
      * @throws IOException if the device fails
      */
@@ -237,62 +235,14 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
         return parts.totals.deleted(from, work, visitor);
     }
 
-    @Override
+    /** The store as its log sees it. */
+    public StoreAsset asset() {
+        return parts.asset;
+    }
+
+    /** The stream's id in the log. */
     public long assetId() {
         return parts.context.asset();
-    }
-
-    @Override
-    public void secure() throws IOException {
-        parts.context.files().sync(parts.context.disk());
-    }
-
-    @Override
-    public void logAll() {
-        if (!parts.health.isDeleted() && !parts.health.hasFailed()) {
-            parts.consumers.logAll();
-        }
-    }
-
-    @Override
-    public boolean isDirty() {
-        return parts.progress.isDirty() && !parts.health.isDeleted();
-    }
-
-    @Override
-    public boolean freesSpace() {
-        return parts.segmentCapture.wouldFreeSpace();
-    }
-
-    @Override
-    public CheckpointWork checkpoint(long journalPosition) {
-        return parts.checkpoints.begin(journalPosition);
-    }
-
-    @Override
-    public void replay(byte type, byte[] bytes, int offset, int length, long entryPosition) {
-        parts.replay.take(type, bytes, offset, length, entryPosition);
-    }
-
-    @Override
-    public boolean salvage(byte type, byte[] bytes, int offset, int length, long entryPosition, boolean isMissing) {
-        return parts.replay.salvage(type, bytes, offset, length, entryPosition, isMissing);
-    }
-
-    @Override
-    public void endSalvage(long lost, long unknown) {
-        parts.replay.endSalvage(lost, unknown);
-    }
-
-    /**
-     * Everything was replayed that could be read.
-     *
-     * @param lacksItsEnd whether nobody knows what the journal's end had
-     * @param unknownBytes how much of it was damaged and may have been of any stream
-     * @param isMirror whether the sequences are those of another stream
-     */
-    public void endReplay(boolean lacksItsEnd, long unknownBytes, boolean isMirror) {
-        parts.segmentCapture.forget(parts.replay.end(lacksItsEnd, unknownBytes, isMirror));
     }
 
     // --- the stream's description and its consumers
@@ -403,11 +353,6 @@ public final class FileStreamStore implements StreamStore, JournaledAsset {
     @Override
     public long position() {
         return parts.progress.position();
-    }
-
-    /** No position in the files is higher, be it that of a consumer. */
-    public long highestPosition() {
-        return parts.replay.highestPosition();
     }
 
     @Override

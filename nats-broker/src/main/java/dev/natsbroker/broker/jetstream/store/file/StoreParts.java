@@ -31,11 +31,11 @@ final class StoreParts {
     final LoggedPurges purges;
     final Consumers consumers;
     final StreamExtras extras;
-    final SegmentCapture segmentCapture;
-    final CheckpointCapture checkpoints;
+    final StoreAsset asset;
     final StreamReplay replay;
     private final MessageChanges changes;
     private final HeldEntries held;
+    private final SegmentCapture segmentCapture;
     private final SegmentSuffix rest;
     private final Executor background;
 
@@ -73,10 +73,11 @@ final class StoreParts {
         extras = new StreamExtras(context, health, entries, progress, damage, missing);
         segmentCapture =
                 new SegmentCapture(context, options, segments, reader, writer, totals, progress, damage, removal);
-        checkpoints = new CheckpointCapture(
+        CheckpointCapture checkpoints = new CheckpointCapture(
                 context, health, totals, progress, damage, missing, segmentCapture, description, consumers, extras);
         held = new HeldEntries(progress, missing);
         replay = new StreamReplay(totals, progress, damage, changes, description, consumers, extras, held, rest);
+        asset = new StoreAsset(context, health, progress, consumers, segmentCapture, checkpoints, replay);
     }
 
     /** The parts for an existing directory, of which only the description is read. */

@@ -90,7 +90,7 @@ class FailedStoreTest {
     @Test
     void shouldTryAgainWhenOnlyTheForceOfANewFileTellsThatThereIsNoSpace() {
         append();
-        CheckpointWork work = store.checkpoint(rig.log.position());
+        CheckpointWork work = store.asset().checkpoint(rig.log.position());
         rig.disk.failForceForWantOfSpace(2); // the first is that of the segment
 
         assertThatExceptionOfType(DiskFullException.class).isThrownBy(work::write);
@@ -105,7 +105,7 @@ class FailedStoreTest {
     @Test
     void shouldNeverBelieveASegmentWhoseForceHasFailed() {
         append();
-        CheckpointWork work = store.checkpoint(rig.log.position());
+        CheckpointWork work = store.asset().checkpoint(rig.log.position());
         rig.disk.failForceForWantOfSpace(1);
 
         assertThatExceptionOfType(LostWritesException.class).isThrownBy(work::write);

@@ -80,10 +80,10 @@ class FileStoreAssetsTest {
     void shouldKeepTheDescription(boolean checkpointed) {
         FileStreamStore store = rig.create();
         store.updateMeta("new".getBytes(UTF_8));
-        assertThat(store.isDirty()).isTrue();
+        assertThat(store.asset().isDirty()).isTrue();
         if (checkpointed) {
             rig.checkpoint(store);
-            assertThat(store.isDirty()).isFalse();
+            assertThat(store.asset().isDirty()).isFalse();
         }
 
         FileStreamStore opened = rig.crashAndOpen();
@@ -102,7 +102,7 @@ class FileStoreAssetsTest {
 
         store.delete();
 
-        assertThat(store.isDirty()).isFalse();
+        assertThat(store.asset().isDirty()).isFalse();
         assertThat(StreamDirectories.find(rig.disk, streams)).isEmpty();
         assertThat(rig.disk.list(streams)).isEmpty();
     }
@@ -111,7 +111,7 @@ class FileStoreAssetsTest {
     void shouldNotFailTheJournalWhenAStreamIsDeletedDuringItsCheckpoint() throws IOException {
         FileStreamStore store = rig.create();
         store.createConsumer("c", new byte[0], state(""));
-        var work = store.checkpoint(rig.log.position());
+        var work = store.asset().checkpoint(rig.log.position());
         store.delete();
 
         work.write();

@@ -277,7 +277,7 @@ class FileStoreCrashTest {
         rig.log.full = true;
         rig.disk.capacity(rig.disk.usedBytes());
 
-        assertThatCode(() -> store.checkpoint(rig.log.position())).doesNotThrowAnyException();
+        assertThatCode(() -> store.asset().checkpoint(rig.log.position())).doesNotThrowAnyException();
 
         rig.disk.capacity(Long.MAX_VALUE);
         rig.checkpoint(store);
@@ -291,7 +291,7 @@ class FileStoreCrashTest {
         FileStoreRig rig = filled(10);
         FileStreamStore store = rig.load();
         append(store, "s", "last");
-        var work = store.checkpoint(rig.log.position());
+        var work = store.asset().checkpoint(rig.log.position());
         rig.disk.failForce(1);
 
         assertThatThrownBy(work::write).isInstanceOf(IOException.class);
@@ -359,7 +359,7 @@ class FileStoreCrashTest {
             for (int i = 1; i <= 30; i++) {
                 append(store, i == 2 ? "rare" : "often", "x".repeat(200));
             }
-            var givenUp = store.checkpoint(rig.log.position());
+            var givenUp = store.asset().checkpoint(rig.log.position());
             givenUp.write();
             givenUp.abandoned();
             store.purge("rare".getBytes(UTF_8), Long.MAX_VALUE, 0);

@@ -107,7 +107,7 @@ class FileStoreGroupTest {
         FileStoreRig source = new FileStoreRig(1);
         source.create().append(message(1));
         FileStoreRig rig = new FileStoreRig(1);
-        CheckpointWork work = rig.create().checkpoint(2L << 40);
+        CheckpointWork work = rig.create().asset().checkpoint(2L << 40);
         work.write();
         work.done();
         FileStreamStore store = rig.load();
@@ -119,9 +119,9 @@ class FileStoreGroupTest {
 
     private static void salvageFromBehind(FileStreamStore store, List<RecordingLog.Entry> entries) {
         for (RecordingLog.Entry entry : entries) {
-            store.salvage(entry.type(), entry.bytes(), 0, entry.bytes().length, entry.position(), false);
+            store.asset().salvage(entry.type(), entry.bytes(), 0, entry.bytes().length, entry.position(), false);
         }
-        store.endSalvage(0, 0);
+        store.asset().endSalvage(0, 0);
     }
 
     @Test
@@ -133,10 +133,11 @@ class FileStoreGroupTest {
                 .findFirst()
                 .orElseThrow();
 
-        store.salvage(begin.type(), begin.bytes(), 0, 0, begin.position(), false);
-        store.endSalvage(0, 0);
+        store.asset().salvage(begin.type(), begin.bytes(), 0, 0, begin.position(), false);
+        store.asset().endSalvage(0, 0);
         entries.subList(0, 2)
-                .forEach(entry -> store.replay(entry.type(), entry.bytes(), 0, entry.bytes().length, entry.position()));
+                .forEach(entry ->
+                        store.asset().replay(entry.type(), entry.bytes(), 0, entry.bytes().length, entry.position()));
 
         assertThat(store.lastSequence()).isEqualTo(2);
     }

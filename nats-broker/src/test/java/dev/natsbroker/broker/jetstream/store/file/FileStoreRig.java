@@ -72,7 +72,7 @@ final class FileStoreRig {
     void checkpoint(FileStreamStore store) {
         try {
             long position = log.position();
-            CheckpointWork work = store.checkpoint(position);
+            CheckpointWork work = store.asset().checkpoint(position);
             work.write();
             work.done();
             log.recycle(position);

@@ -53,7 +53,7 @@ class KilledCheckpointTest {
                 Inventory inventory = store.inventoryCheck().take();
                 change.accept(store);
                 rig.disk.takeImageAfter(step, false);
-                store.checkpoint(rig.log.position()).write();
+                store.asset().checkpoint(rig.log.position()).write();
                 wasKilled = rig.disk.isImageTaken();
                 rig.disk = rig.disk.image(false);
                 check.accept(restartAndLosePower(rig, inventory));
@@ -64,7 +64,7 @@ class KilledCheckpointTest {
     /** As a group does, whose checkpoint leaves out the stores that say they have nothing to write. */
     private static FileStreamStore restartAndLosePower(FileStoreRig rig, Inventory inventory) throws IOException {
         FileStreamStore restarted = open(rig, inventory);
-        if (restarted.isDirty()) {
+        if (restarted.asset().isDirty()) {
             rig.checkpoint(restarted);
         }
         rig.log.recycle(rig.log.position());

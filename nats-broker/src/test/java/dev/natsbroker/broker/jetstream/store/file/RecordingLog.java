@@ -50,7 +50,7 @@ final class RecordingLog implements CommandLog {
         for (Entry entry : List.copyOf(entries)) {
             byte[] framed = new byte[entry.bytes().length + 5];
             System.arraycopy(entry.bytes(), 0, framed, 3, entry.bytes().length);
-            store.replay(entry.type(), framed, 3, entry.bytes().length, entry.position());
+            store.asset().replay(entry.type(), framed, 3, entry.bytes().length, entry.position());
         }
     }
 }

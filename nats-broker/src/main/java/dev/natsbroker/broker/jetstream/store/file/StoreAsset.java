@@ -1,0 +1,96 @@
+package dev.natsbroker.broker.jetstream.store.file;
+
+import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
+import dev.natsbroker.broker.jetstream.journal.JournaledAsset.CheckpointWork;
+import java.io.IOException;
+
+/** A {@link FileStreamStore} as its log sees it: what is replayed into it, and its part of each checkpoint. Owned by the stream's lane. */
+public final class StoreAsset implements JournaledAsset {
+    private final StoreContext context;
+    private final StoreHealth health;
+    private final StoreProgress progress;
+    private final Consumers consumers;
+    private final SegmentCapture segmentCapture;
+    private final CheckpointCapture checkpoints;
+    private final StreamReplay replay;
+
+    StoreAsset(
+            StoreContext context,
+            StoreHealth health,
+            StoreProgress progress,
+            Consumers consumers,
+            SegmentCapture segmentCapture,
+            CheckpointCapture checkpoints,
+            StreamReplay replay) {
+        this.context = context;
+        this.health = health;
+        this.progress = progress;
+        this.consumers = consumers;
+        this.segmentCapture = segmentCapture;
+        this.checkpoints = checkpoints;
+        this.replay = replay;
+    }
+
+    @Override
+    public long assetId() {
+        return context.asset();
+    }
+
+    @Override
+    public void secure() throws IOException {
+        context.files().sync(context.disk());
+    }
+
+    @Override
+    public void logAll() {
+        if (!health.isDeleted() && !health.hasFailed()) {
+            consumers.logAll();
+        }
+    }
+
+    @Override
+    public boolean isDirty() {
+        return progress.isDirty() && !health.isDeleted();
+    }
+
+    @Override
+    public boolean freesSpace() {
+        return segmentCapture.wouldFreeSpace();
+    }
+
+    @Override
+    public CheckpointWork checkpoint(long journalPosition) {
+        return checkpoints.begin(journalPosition);
+    }
+
+    @Override
+    public void replay(byte type, byte[] bytes, int offset, int length, long entryPosition) {
+        replay.take(type, bytes, offset, length, entryPosition);
+    }
+
+    @Override
+    public boolean salvage(byte type, byte[] bytes, int offset, int length, long entryPosition, boolean isMissing) {
+        return replay.salvage(type, bytes, offset, length, entryPosition, isMissing);
+    }
+
+    @Override
+    public void endSalvage(long lost, long unknown) {
+        replay.endSalvage(lost, unknown);
+    }
+
+    /**
+     * Ends the replay after the last entry that could be read.
+     *
+     * @param lacksItsEnd whether the end of the journal is lost
+     * @param unknownBytes how many damaged bytes of it may have belonged to any stream
+     * @param isMirror whether the sequences are those of another stream
+     */
+    public void endReplay(boolean lacksItsEnd, long unknownBytes, boolean isMirror) {
+        segmentCapture.forget(replay.end(lacksItsEnd, unknownBytes, isMirror));
+    }
+
+    /** No position in the files is higher, including those of consumers. */
+    public long highestPosition() {
+        return replay.highestPosition();
+    }
+}
