@@ -41,7 +41,7 @@ record CheckpointCapture(
             @Override
             public void done() {
                 if (!health.isDeleted()) {
-                    segmentCapture.done(work);
+                    segmentCapture.done(work.segments);
                 }
             }
 
@@ -54,14 +54,14 @@ record CheckpointCapture(
 
     private void capture(StoreCheckpoint work, long position) {
         try {
-            segmentCapture.begin(work, position);
+            segmentCapture.begin(work.segments, position);
         } catch (DiskFullException e) {
             work.full = e;
             return;
         } catch (IOException e) {
             throw health.failWith(e);
         }
-        segmentCapture.capture(work);
+        segmentCapture.capture(work.segments);
         captureConsumers(work, position);
         work.idParts = extras.ids().capture(progress.checkpointNumber(), work.obsolete);
         work.noteFile = extras.captureNote();
@@ -75,7 +75,7 @@ record CheckpointCapture(
                 totals.last(),
                 totals.lastTime(),
                 consumers.nextId(),
-                segmentCapture.entries(work),
+                segmentCapture.entries(work.segments),
                 missing.encode());
         work.checkpointFile = new NewFile(context.files().checkpoint(), manifest.encode(context.asset()));
     }
@@ -95,7 +95,8 @@ record CheckpointCapture(
 
     /** The checkpoint was not written: the next one has to capture the same changes. */
     private void giveBack(StoreCheckpoint work) {
-        segmentCapture.abandoned(work);
+        segmentCapture.abandoned(work.segments);
+        segmentCapture.forget(work.obsolete);
         extras.ids().giveBack(work.idParts);
         if (work.noteFile != null) {
             extras.giveBackNote();

@@ -115,7 +115,7 @@ final class Compaction {
             // A damaged record that claims this sequence, or a later one, is damaged in that number.
             damaged.removeIf(claimed -> claimed >= lastIntact);
             long entry = lastIntact - segment.first;
-            if (entry >= 0 && entry < Segments.SPAN_MAX && !deleted.isSet((int) entry)) {
+            if (entry >= 0 && entry < SegmentHeader.SPAN_MAX && !deleted.isSet((int) entry)) {
                 int size = RecordCodec.length(bytes, at);
                 System.arraycopy(bytes, at, output, length, size);
                 length += size;

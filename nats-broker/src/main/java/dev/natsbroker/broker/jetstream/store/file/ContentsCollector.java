@@ -46,7 +46,7 @@ final class ContentsCollector implements SegmentScan.Visitor {
     @Override
     public void message(byte[] bytes, int at, int offset) {
         long sequence = RecordCodec.sequence(bytes, at);
-        if (sequence <= last || sequence - first >= Segments.SPAN_MAX) {
+        if (sequence <= last || sequence - first >= SegmentHeader.SPAN_MAX) {
             damage.add(new Damage(offset, RecordCodec.length(bytes, at), 0, -1, -1, false));
             return;
         }
@@ -98,7 +98,7 @@ final class ContentsCollector implements SegmentScan.Visitor {
     }
 
     private void damaged(int offset, int bytes, long sequence, boolean torn) {
-        long claimed = sequence - first < Segments.SPAN_MAX ? sequence : -1;
+        long claimed = sequence - first < SegmentHeader.SPAN_MAX ? sequence : -1;
         damage.add(new Damage(offset, bytes, last + 1, Damage.UNKNOWN, claimed, torn));
     }
 

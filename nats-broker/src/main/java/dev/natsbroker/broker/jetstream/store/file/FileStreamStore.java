@@ -164,7 +164,7 @@ public final class FileStreamStore implements StreamStore {
 
     @Override
     public boolean has(long sequence) {
-        return parts.segments.live(sequence) != null;
+        return parts.segments.has(sequence);
     }
 
     @Override

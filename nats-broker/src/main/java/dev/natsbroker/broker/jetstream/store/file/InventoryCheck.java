@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
+import dev.natsbroker.broker.jetstream.store.file.CheckpointFile.SegmentEntry;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
@@ -55,7 +55,7 @@ public final class InventoryCheck {
     private Inventory.Extent extent() {
         long firstMissing = missing.of(RepairPart.MESSAGES).next(1);
         long firstLost = damage.sequences().next(1);
-        Segment newest = Objects.requireNonNullElseGet(segments.newest(), () -> new Segment(0, 0));
+        SegmentEntry newest = segments.newestEntry();
         return new Inventory.Extent(
                 progress.checkpointPosition(),
                 LongStream.of(totals.first(), firstMissing, firstLost)
@@ -66,9 +66,9 @@ public final class InventoryCheck {
                 totals.lastTime(),
                 consumers.nextId(),
                 progress.erasedAt(),
-                newest.first,
-                newest.generation,
-                newest.written,
+                newest.first(),
+                newest.generation(),
+                newest.length(),
                 missing.isEmpty());
     }
 

@@ -63,7 +63,7 @@ record MessageChanges(
         totals.advanceTo(sequence, timeNanos == 0 ? totals.lastTime() : timeNanos);
         writer.noteLast();
         Segment segment = newest();
-        if (sequence - segment.last <= SegmentWriter.GAP_MAX && sequence - segment.first < Segments.SPAN_MAX) {
+        if (sequence - segment.last <= SegmentWriter.GAP_MAX && sequence - segment.first < SegmentHeader.SPAN_MAX) {
             fillGap(segment, segments.indexForChange(segment), sequence);
             segment.lastTime = totals.lastTime();
         }

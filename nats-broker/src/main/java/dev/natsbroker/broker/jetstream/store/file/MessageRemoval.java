@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Removes messages from the indexes and totals of a store. Owned by the stream's lane. */
@@ -80,6 +81,11 @@ final class MessageRemoval {
     /** Takes a live message out without noting it as deleted. */
     void forget(Segment segment, long sequence) {
         leave(segment, segments.indexForChange(segment), (int) (sequence - segment.first));
+    }
+
+    /** The same for a live message of any segment. */
+    void forget(long sequence) {
+        forget(Objects.requireNonNull(segments.live(sequence)), sequence);
     }
 
     private void leave(Segment segment, SegmentIndex index, int entry) {

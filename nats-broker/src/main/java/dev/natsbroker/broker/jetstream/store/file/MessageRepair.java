@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /** Applies the messages and deletions that another replica has sent. Owned by the stream's lane, except for {@link Batch#write}. */
 record MessageRepair(
@@ -96,7 +95,7 @@ record MessageRepair(
         missing.of(RepairPart.MESSAGES).forEach(from, to, lost::add);
         lost.forEach((first, last) -> {
             for (long live = segments.nextLive(first); live != 0 && live <= last; live = segments.nextLive(live + 1)) {
-                removal.forget(Objects.requireNonNull(segments.live(live)), live);
+                removal.forget(live);
             }
             damage.giveUp(first, last);
             missing.remove(RepairPart.MESSAGES, first, last);

@@ -69,7 +69,7 @@ final class RecordSearch {
                 && headers >= 0
                 && headers <= RecordCodec.length(bytes, at)
                 && sequence >= last
-                && (last == 0 || sequence - last <= Segments.SPAN_MAX);
+                && (last == 0 || sequence - last <= SegmentHeader.SPAN_MAX);
     }
 
     /** The end of a record of which only the length is damaged, which the checksum does not cover; 0 if it is none. */

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.jetstream.store.file.CheckpointFile.SegmentEntry;
 import org.jspecify.annotations.Nullable;
 
 /** What is known of one segment all the time. Owned by the stream's lane. */
@@ -72,6 +73,11 @@ final class Segment {
 
     int entries() {
         return (int) (last - first + 1);
+    }
+
+    /** How a checkpoint file describes it. */
+    SegmentEntry entry(boolean hasIndexFile) {
+        return new SegmentEntry(first, last, lastTime, generation, written, sealed, hasIndexFile);
     }
 
     boolean isLive(long sequence) {

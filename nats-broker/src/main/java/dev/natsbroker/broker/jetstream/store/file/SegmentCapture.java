@@ -18,7 +18,7 @@ final class SegmentCapture {
     private static final int EMPTY_MAX = 64 << 10;
 
     private final StoreContext context;
-    private final FileStoreOptions options;
+    private final int compactionsMax;
     private final Segments segments;
     private final SegmentReader reader;
     private final SegmentWriter writer;
@@ -35,7 +35,7 @@ final class SegmentCapture {
 
     SegmentCapture(
             StoreContext context,
-            FileStoreOptions options,
+            int compactionsMax,
             Segments segments,
             SegmentReader reader,
             SegmentWriter writer,
@@ -44,7 +44,7 @@ final class SegmentCapture {
             DamageLog damage,
             MessageRemoval removal) {
         this.context = context;
-        this.options = options;
+        this.compactionsMax = compactionsMax;
         this.segments = segments;
         this.reader = reader;
         this.writer = writer;
@@ -55,7 +55,7 @@ final class SegmentCapture {
     }
 
     /** Flushes the tail, begins the checkpoint, and captures the files to sync. */
-    void begin(StoreCheckpoint work, long position) throws IOException {
+    void begin(SegmentCheckpoint work, long position) throws IOException {
         startFreshIfMostlyDead();
         writer.flush();
         progress.beginCheckpoint(position);
@@ -63,7 +63,7 @@ final class SegmentCapture {
         captureForces(work);
     }
 
-    void capture(StoreCheckpoint work) {
+    void capture(SegmentCheckpoint work) {
         captureIndexes(work);
         captureDeletions(work);
         captureErasures(work);
@@ -109,7 +109,7 @@ final class SegmentCapture {
         return segment.bytes * 2 < segment.storedBytes;
     }
 
-    private void captureForces(StoreCheckpoint work) throws IOException {
+    private void captureForces(SegmentCheckpoint work) throws IOException {
         for (Segment segment : segments.all()) {
             if (segment.unforced) {
                 work.unforced.put(segment, segments.file(segment));
@@ -150,7 +150,7 @@ final class SegmentCapture {
         }
     }
 
-    private void captureIndexes(StoreCheckpoint work) {
+    private void captureIndexes(SegmentCheckpoint work) {
         for (Segment segment : segments.all()) {
             if (segment.awaitsCheckpoint) {
                 work.unindexed.add(segment);
@@ -164,7 +164,7 @@ final class SegmentCapture {
         }
     }
 
-    private void captureDeletions(StoreCheckpoint work) {
+    private void captureDeletions(SegmentCheckpoint work) {
         Segment newest = segments.newest();
         if (newest == null || newest.sealed || writer.listed().isEmpty() && newest.deleted.count() == 0) {
             return;
@@ -177,7 +177,7 @@ final class SegmentCapture {
         }
     }
 
-    private void captureErasures(StoreCheckpoint work) {
+    private void captureErasures(SegmentCheckpoint work) {
         work.takenErasures = removal.takeErasures();
         for (MessageRemoval.Erasure erasure : work.takenErasures) {
             Segment segment = erasure.segment();
@@ -190,7 +190,7 @@ final class SegmentCapture {
         }
     }
 
-    private void captureCompactions(StoreCheckpoint work) {
+    private void captureCompactions(SegmentCheckpoint work) {
         NavigableMap<Long, Long> older = new TreeMap<>();
         long latest = 0;
         for (Segment segment : segments.all()) {
@@ -199,7 +199,7 @@ final class SegmentCapture {
             if (wanted
                     && segment != segments.newest()
                     && !work.erasures.containsKey(segment)
-                    && work.compactions.size() < options.compactionsMax()) {
+                    && work.compactions.size() < compactionsMax) {
                 segment.triedAt = progress.checkpointNumber();
                 segment.pinned = true;
                 work.compactions.add(
@@ -211,24 +211,17 @@ final class SegmentCapture {
     }
 
     /** The segments that the checkpoint file names. */
-    List<SegmentEntry> entries(StoreCheckpoint work) {
+    List<SegmentEntry> entries(SegmentCheckpoint work) {
         List<SegmentEntry> entries = new ArrayList<>();
         for (Segment segment : segments.all()) {
             if (segment.written > 0) {
-                entries.add(new SegmentEntry(
-                        segment.first,
-                        segment.last,
-                        segment.lastTime,
-                        segment.generation,
-                        segment.written,
-                        segment.sealed,
-                        segment.indexed || work.indexed.contains(segment)));
+                entries.add(segment.entry(segment.indexed || work.indexed.contains(segment)));
             }
         }
         return entries;
     }
 
-    void done(StoreCheckpoint work) {
+    void done(SegmentCheckpoint work) {
 
         if (!work.compactions.isEmpty() || !work.unindexed.isEmpty()) {
             progress.markDirty();
@@ -241,7 +234,6 @@ final class SegmentCapture {
         work.unforced.keySet().forEach(segment -> segment.pinned = false);
         work.erasures.keySet().forEach(reader::forget);
         work.compactions.forEach(this::install);
-        work.troubles.forEach(damage::report);
     }
 
     private void install(Compaction compaction) {
@@ -269,7 +261,7 @@ final class SegmentCapture {
         }
     }
 
-    void abandoned(StoreCheckpoint work) {
+    void abandoned(SegmentCheckpoint work) {
         work.unforced.keySet().forEach(segment -> {
             segment.pinned = false;
             segment.unforced = true;
@@ -278,7 +270,5 @@ final class SegmentCapture {
         removal.giveBack(work.takenErasures);
 
         copied = 0;
-
-        obsolete.addAll(work.obsolete);
     }
 }

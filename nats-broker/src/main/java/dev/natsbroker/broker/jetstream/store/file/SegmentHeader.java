@@ -25,6 +25,9 @@ record SegmentHeader(long asset, long first, int generation, long compactedAt) {
     static final int SIZE = 44;
     static final int VERSION = 1;
 
+    /** The most sequences that a segment covers: its index has an entry for each. */
+    static final int SPAN_MAX = 1 << 20;
+
     private static final int MAGIC = 0x4753424E; // "NBSG"
     private static final int CRC_AT = 40;
 

@@ -31,7 +31,7 @@ record SegmentPatches(
         MissingData missing,
         MessageRemoval removal) {
     /** The index has an entry for each sequence, also where there is no message. */
-    private static final int SPAN_MAX = Segments.SPAN_MAX / 4;
+    private static final int SPAN_MAX = SegmentHeader.SPAN_MAX / 4;
 
     /**
      * The patches for records that rise, and lie before the newest segment.

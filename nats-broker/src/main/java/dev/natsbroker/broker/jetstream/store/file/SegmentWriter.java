@@ -24,7 +24,7 @@ final class SegmentWriter {
     private static final int RANGES_MAX = 1 << 14;
 
     private final StoreContext context;
-    private final FileStoreOptions options;
+    private final int segmentBytes;
     private final StoreHealth health;
     private final Segments segments;
     private final Tail tail;
@@ -47,7 +47,7 @@ final class SegmentWriter {
 
     SegmentWriter(
             StoreContext context,
-            FileStoreOptions options,
+            int segmentBytes,
             StoreHealth health,
             Segments segments,
             Tail tail,
@@ -55,7 +55,7 @@ final class SegmentWriter {
             MessageTotals totals,
             StoreProgress progress) {
         this.context = context;
-        this.options = options;
+        this.segmentBytes = segmentBytes;
         this.health = health;
         this.segments = segments;
         this.tail = tail;
@@ -170,7 +170,7 @@ final class SegmentWriter {
      */
     boolean writeAhead(int recordLength) {
         Segment newest = segments.newest();
-        if (newest == null || recordLength < options.tailBytes()) {
+        if (newest == null || !tail.isLarge(recordLength)) {
             return false;
         }
         try {
@@ -218,10 +218,10 @@ final class SegmentWriter {
             return false;
         }
         return newest.sealed
-                || newest.length >= options.segmentBytes()
+                || newest.length >= segmentBytes
                 || newest.length + lengthMax > Integer.MAX_VALUE - (1 << 20)
                 || sequence > newest.last + 1 + GAP_MAX
-                || sequence - newest.first >= Segments.SPAN_MAX - GAP_MAX;
+                || sequence - newest.first >= SegmentHeader.SPAN_MAX - GAP_MAX;
     }
 
     /** Starts a segment. */

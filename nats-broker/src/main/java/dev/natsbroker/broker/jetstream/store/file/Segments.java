@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.jetstream.store.SubjectTable;
+import dev.natsbroker.broker.jetstream.store.file.CheckpointFile.SegmentEntry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The segments of a stream in the order of their sequences, with the files and indexes that are open. Owned by the stream's lane. */
 final class Segments {
-    /** A segment covers no more sequences than that: its arrays have an element for each. */
-    static final int SPAN_MAX = 1 << 20;
     /** The subjects of a segment stay in memory if there are no more than that. */
     private static final int RESIDENT_SUBJECTS = 512;
 
@@ -337,5 +336,24 @@ final class Segments {
             }
         }
         return sequence;
+    }
+
+    /** Whether there is a message with this sequence. */
+    boolean has(long sequence) {
+        return live(sequence) != null;
+    }
+
+    /** The newest segment as far as it is written; all zeros if there is none. */
+    SegmentEntry newestEntry() {
+        Segment newest = newest();
+        return newest == null ? new SegmentEntry(0, 0, 0, 0, 0, false, false) : newest.entry(newest.indexed);
+    }
+
+    /** The segments for an export. Only those whose files are final count as indexed. */
+    List<SegmentEntry> exportEntries() {
+        return list.stream()
+                .filter(each -> each.written > 0)
+                .map(each -> each.entry(each.sealed && each.indexed && !each.unforced && each != newest()))
+                .toList();
     }
 }

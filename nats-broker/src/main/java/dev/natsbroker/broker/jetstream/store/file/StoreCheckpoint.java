@@ -1,14 +1,11 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.disk.Disk;
-import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.disk.DiskFullException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,10 +25,7 @@ final class StoreCheckpoint {
     private final StoreContext context;
     private final StoreHealth health;
 
-    final Map<Segment, DiskFile> unforced = new LinkedHashMap<>();
-    final List<Segment> indexed = new ArrayList<>();
-    final List<Segment> unindexed = new ArrayList<>();
-    final List<NewFile> indexFiles = new ArrayList<>();
+    final SegmentCheckpoint segments = new SegmentCheckpoint();
     final List<NewFile> consumerFiles = new ArrayList<>();
 
     List<IdFiles.NewPart> idParts = List.of();
@@ -42,9 +36,6 @@ final class StoreCheckpoint {
     @Nullable
     NewFile lostFile;
 
-    @Nullable
-    NewFile deletionsCopy;
-
     List<NewFile> streamFiles = List.of();
 
     @Nullable
@@ -52,9 +43,6 @@ final class StoreCheckpoint {
 
     final List<Path> obsolete = new ArrayList<>();
     final List<Path> obsoleteConsumers = new ArrayList<>();
-    final Map<Segment, List<Integer>> erasures = new LinkedHashMap<>();
-    List<MessageRemoval.Erasure> takenErasures = List.of();
-    final List<Compaction> compactions = new ArrayList<>();
     List<Consumers.Entry> dirtyConsumers = List.of();
     List<String> deletedConsumers = List.of();
 
@@ -64,8 +52,6 @@ final class StoreCheckpoint {
     /** Why nothing can be written any more, or null. */
     @Nullable
     StoreFailedException failed;
-
-    final List<String> troubles = new ArrayList<>();
 
     StoreCheckpoint(StoreContext context, StoreHealth health) {
         this.context = context;
@@ -95,15 +81,11 @@ final class StoreCheckpoint {
         if (full != null) {
             throw full;
         }
-        for (DiskFile file : unforced.values()) {
-            file.force();
-        }
-        replaceAll(disk, indexFiles);
+        boolean hasNewSegmentFiles = segments.write(disk);
         for (IdFiles.NewPart part : idParts) {
             FileFrame.replace(disk, part.path(), part.encode());
         }
-        boolean newSegments = !unforced.isEmpty() || !indexFiles.isEmpty() || !idParts.isEmpty();
-        if (newSegments) {
+        if (hasNewSegmentFiles || !idParts.isEmpty()) {
             disk.syncDirectory(context.files().messages());
         }
         if (noteFile != null) {
@@ -112,10 +94,10 @@ final class StoreCheckpoint {
         if (lostFile != null) {
             FileFrame.replace(disk, lostFile.path(), lostFile.bytes());
         }
-        if (deletionsCopy != null) {
-            FileFrame.writeCopy(disk, deletionsCopy.path(), deletionsCopy.bytes());
+        segments.writeDeletionsCopy(disk);
+        for (NewFile file : streamFiles) {
+            FileFrame.replace(disk, file.path(), file.bytes());
         }
-        replaceAll(disk, streamFiles);
         if (checkpointFile != null) {
             FileFrame.replace(disk, checkpointFile.path(), checkpointFile.bytes());
         }
@@ -135,12 +117,6 @@ final class StoreCheckpoint {
         }
     }
 
-    private static void replaceAll(Disk disk, List<NewFile> files) throws IOException {
-        for (NewFile file : files) {
-            FileFrame.replace(disk, file.path(), file.bytes());
-        }
-    }
-
     private void cleanUp(Disk disk) throws IOException {
         for (Path path : obsolete) {
             disk.delete(path);
@@ -151,13 +127,6 @@ final class StoreCheckpoint {
         if (!obsoleteConsumers.isEmpty()) {
             disk.syncDirectory(context.files().consumers());
         }
-        for (Map.Entry<Segment, List<Integer>> erasure : erasures.entrySet()) {
-            Segment segment = erasure.getKey();
-            MessageRemoval.overwrite(
-                    disk, context.files().segment(segment.first, segment.generation), erasure.getValue());
-        }
-        for (Compaction compaction : compactions) {
-            compaction.run();
-        }
+        segments.rewrite(disk, context.files());
     }
 }

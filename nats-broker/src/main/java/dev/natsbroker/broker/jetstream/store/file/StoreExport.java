@@ -80,7 +80,7 @@ public final class StoreExport {
     public Inventory capture(long asset, byte[] meta) throws DiskFullException {
         writer.flush();
         long number = progress.checkpointNumber() + 1;
-        captureSegments();
+        entries.addAll(segments.exportEntries());
         StreamFile streamFile = new StreamFile(asset, 0, description.get().name(), meta);
         CheckpointFile checkpoint = new CheckpointFile(
                 number, 0, totals.last(), totals.lastTime(), consumers.nextId(), entries, new byte[0]);
@@ -89,16 +89,6 @@ public final class StoreExport {
         smallFiles.add(new SmallFile(StreamFiles::checkpoint, () -> checkpoint.encode(asset)));
         captureLost(asset);
         return new Inventory(number, captureConsumers(asset), captureIds(asset, number), captureNote(asset), extent());
-    }
-
-    private void captureSegments() {
-        for (Segment each : segments.all()) {
-            if (each.written > 0) {
-                boolean isFinal = each.sealed && each.indexed && !each.unforced && each != segments.newest();
-                entries.add(new SegmentEntry(
-                        each.first, each.last, each.lastTime, each.generation, each.written, each.sealed, isFinal));
-            }
-        }
     }
 
     private void captureLost(long asset) {

@@ -60,7 +60,7 @@ final class StoreParts {
         totals = new MessageTotals(segments);
         Tail tail = new Tail(options.tailBytes());
         reader = new SegmentReader(new RecordCodec(), segments, context.asset(), tail);
-        writer = new SegmentWriter(context, options, health, segments, tail, reader, totals, progress);
+        writer = new SegmentWriter(context, options.segmentBytes(), health, segments, tail, reader, totals, progress);
         lifecycle = new StoreLifecycle(context, background, health, segments, reader, writer, compression);
         search = new SubjectSearch(table, segments, totals);
         removal = new MessageRemoval(context, table, segments, writer, totals, progress, damage, search);
@@ -71,8 +71,8 @@ final class StoreParts {
         purges = new LoggedPurges(health, entries, table, segments, writer, totals, progress, search, changes);
         consumers = new Consumers(context, health, entries, progress, damage, missing, states);
         extras = new StreamExtras(context, health, entries, progress, damage, missing);
-        segmentCapture =
-                new SegmentCapture(context, options, segments, reader, writer, totals, progress, damage, removal);
+        segmentCapture = new SegmentCapture(
+                context, options.compactionsMax(), segments, reader, writer, totals, progress, damage, removal);
         CheckpointCapture checkpoints = new CheckpointCapture(
                 context, health, totals, progress, damage, missing, segmentCapture, description, consumers, extras);
         held = new HeldEntries(progress, missing);

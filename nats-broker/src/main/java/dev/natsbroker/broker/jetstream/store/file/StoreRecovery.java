@@ -257,7 +257,7 @@ final class StoreRecovery {
             Segment segment = expected.get(i);
             long next = i + 1 < expected.size() ? expected.get(i + 1).first : Long.MAX_VALUE;
             long start = Math.max(from, segment.first);
-            long end = Math.min(Math.min(to, next - 1), segment.first + Segments.SPAN_MAX);
+            long end = Math.min(Math.min(to, next - 1), segment.first + SegmentHeader.SPAN_MAX);
             if (start <= end) {
                 segment.deleted.set((int) (start - segment.first), (int) (end - segment.first));
             }

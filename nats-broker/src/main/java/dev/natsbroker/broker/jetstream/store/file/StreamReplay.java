@@ -123,7 +123,7 @@ final class StreamReplay {
             return true;
         }
         long sequence = isRecord ? RecordCodec.sequence(bytes, offset) : 0;
-        if (sequence > totals.last() && sequence - totals.last() <= Segments.SPAN_MAX) {
+        if (sequence > totals.last() && sequence - totals.last() <= SegmentHeader.SPAN_MAX) {
             fill(sequence, place);
         } else if (type != JournalEntries.APPEND && position > checkpointPosition) {
             doubtful++;

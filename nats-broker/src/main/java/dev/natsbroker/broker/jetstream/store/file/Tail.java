@@ -56,6 +56,11 @@ final class Tail {
         return end() >= spillAt;
     }
 
+    /** Whether a record fills a tail by itself. */
+    boolean isLarge(int recordLength) {
+        return recordLength >= usual;
+    }
+
     /** Whether a full tail may take another record. */
     boolean mayRunOver() {
         return length / OVERRUN_FACTOR < usual;
