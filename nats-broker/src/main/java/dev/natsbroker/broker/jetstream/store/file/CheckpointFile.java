@@ -26,7 +26,7 @@ import java.util.List;
  * @param segments the segments, oldest first
  * @param missing what a replica lacks; empty if it is complete
  */
-record CheckpointFile(
+public record CheckpointFile(
         long number,
         long position,
         long last,
@@ -38,10 +38,10 @@ record CheckpointFile(
     private static final int SEGMENT = 33;
 
     /** A segment as it was: how far its file counts, and in which generation. */
-    record SegmentEntry(
+    public record SegmentEntry(
             long first, long last, long lastTime, int generation, int length, boolean sealed, boolean indexed) {}
 
-    byte[] encode(long asset) {
+    public byte[] encode(long asset) {
         byte[] bytes =
                 FileFrame.allocate(FileFrame.CHECKPOINT, asset, FIXED + SEGMENT * segments.size() + missing.length);
         ByteBuffer body = new FileFrame(FileFrame.CHECKPOINT, asset, bytes).body();
@@ -56,7 +56,7 @@ record CheckpointFile(
         return FileFrame.seal(bytes);
     }
 
-    static CheckpointFile read(Disk disk, Path path, long asset) throws IOException {
+    public static CheckpointFile read(Disk disk, Path path, long asset) throws IOException {
         FileFrame frame = FileFrame.read(disk, path, FileFrame.CHECKPOINT);
         ByteBuffer body = frame.body();
         if (frame.asset() != asset || body.remaining() < FIXED) {

@@ -20,10 +20,10 @@ import java.nio.file.Path;
  * @param meta the bytes of its configuration
  * @param snapshot its state
  */
-record ConsumerFile(int id, long position, String name, byte[] meta, byte[] snapshot) {
+public record ConsumerFile(int id, long position, String name, byte[] meta, byte[] snapshot) {
     private static final int FIXED = 24;
 
-    byte[] encode(long asset) {
+    public byte[] encode(long asset) {
         byte[] nameBytes = name.getBytes(StandardCharsets.UTF_8);
         byte[] bytes =
                 FileFrame.allocate(FileFrame.CONSUMER, asset, FIXED + nameBytes.length + meta.length + snapshot.length);
@@ -40,7 +40,7 @@ record ConsumerFile(int id, long position, String name, byte[] meta, byte[] snap
         return FileFrame.seal(bytes);
     }
 
-    static ConsumerFile read(Disk disk, Path path, long asset) throws IOException {
+    public static ConsumerFile read(Disk disk, Path path, long asset) throws IOException {
         FileFrame frame = FileFrame.read(disk, path, FileFrame.CONSUMER);
         ByteBuffer body = frame.body();
         if (frame.asset() != asset || body.remaining() < FIXED) {

@@ -18,9 +18,9 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The stored consumers of a stream. Owned by the stream's lane. */
-final class Consumers {
+public final class Consumers {
     /** One consumer; also what its owner logs to. */
-    final class Entry implements ConsumerStore {
+    public final class Entry implements ConsumerStore {
         private final int id;
         private final String name;
         private final DurableState state;
@@ -68,17 +68,17 @@ final class Consumers {
             return health.rejectsChanges();
         }
 
-        int id() {
+        public int id() {
             return id;
         }
 
         /** Its file for a checkpoint at this log position. */
-        ConsumerFile checkpoint(long covered) {
+        public ConsumerFile checkpoint(long covered) {
             return new ConsumerFile(id, covered, name, meta, state.snapshot());
         }
 
         /** Its file for another store. */
-        ConsumerFile transfer() {
+        public ConsumerFile transfer() {
             return new ConsumerFile(id, 0, name, meta, state.transferSnapshot());
         }
 
@@ -101,7 +101,7 @@ final class Consumers {
     private final TreeSet<String> deletedNames = new TreeSet<>();
     private int nextId = 1;
 
-    Consumers(
+    public Consumers(
             StoreContext context,
             StoreHealth health,
             JournalEntries entries,
@@ -118,7 +118,7 @@ final class Consumers {
         this.states = states;
     }
 
-    ConsumerStore create(String name, byte[] meta, DurableState state) {
+    public ConsumerStore create(String name, byte[] meta, DurableState state) {
         health.ensureAlive();
         if (find(name) != null) {
             throw new IllegalArgumentException("There is a consumer " + name + " already");
@@ -156,20 +156,20 @@ final class Consumers {
         deletedNames.add(entry.name);
     }
 
-    int nextId() {
+    public int nextId() {
         return nextId;
     }
 
-    void nextId(int atLeast) {
+    public void nextId(int atLeast) {
         nextId = Math.max(nextId, atLeast);
     }
 
-    List<Integer> ids() {
+    public List<Integer> ids() {
         return List.copyOf(byId.keySet());
     }
 
     /** Those of these consumers that were not loaded from their own files are missing, unless the log deletes them. */
-    void expect(List<Integer> ids) {
+    public void expect(List<Integer> ids) {
         for (Integer id : ids) {
             Entry entry = byId.get(id);
             if (entry == null || entry.dirty) {
@@ -179,7 +179,7 @@ final class Consumers {
     }
 
     /** Those with ids in a range, rising. */
-    List<Entry> between(long from, long to) {
+    public List<Entry> between(long from, long to) {
         return byId.values().stream()
                 .filter(entry -> entry.id >= from && entry.id <= to)
                 .sorted(Comparator.comparingInt(entry -> entry.id))
@@ -187,7 +187,7 @@ final class Consumers {
     }
 
     /** Removes consumers by their ids without logging that. */
-    void dropIf(IntPredicate isDropped) {
+    public void dropIf(IntPredicate isDropped) {
         byId.values().stream()
                 .filter(entry -> isDropped.test(entry.id))
                 .toList()
@@ -195,7 +195,7 @@ final class Consumers {
     }
 
     /** Adds a consumer as a file, or another replica, has it. */
-    Entry restore(ConsumerFile file) {
+    public Entry restore(ConsumerFile file) {
         DurableState state = states.newState(file.name(), file.meta());
         state.restore(file.snapshot());
         Entry entry = new Entry(file.id(), file.name(), file.meta(), state);
@@ -204,7 +204,7 @@ final class Consumers {
         return entry;
     }
 
-    long highestPosition() {
+    public long highestPosition() {
         long highest = 0;
         for (Entry entry : byId.values()) {
             highest = Math.max(highest, entry.position);
@@ -212,19 +212,19 @@ final class Consumers {
         return highest;
     }
 
-    List<RecoveredConsumer> recovered() {
+    public List<RecoveredConsumer> recovered() {
         return byId.values().stream()
                 .map(entry -> new RecoveredConsumer(entry.name, entry.meta.clone(), entry.state, entry))
                 .toList();
     }
 
     /** Logs what has happened to consumers since they logged it last: a snapshot must not know more than the journal. */
-    void logAll() {
+    public void logAll() {
         List.copyOf(byId.values()).forEach(entry -> entry.state.log(entry));
     }
 
     /** The entries that have changed since they were taken last. */
-    List<Entry> takeDirty() {
+    public List<Entry> takeDirty() {
         List<Entry> dirty = new ArrayList<>();
         for (Entry entry : byId.values()) {
             if (entry.dirty) {
@@ -236,20 +236,20 @@ final class Consumers {
     }
 
     /** The names of deleted consumers whose files can go; there is none of the same name now. */
-    List<String> takeDeleted() {
+    public List<String> takeDeleted() {
         byId.values().forEach(entry -> deletedNames.remove(entry.name));
         List<String> names = List.copyOf(deletedNames);
         deletedNames.clear();
         return names;
     }
 
-    void giveBack(List<Entry> dirty, List<String> deleted) {
+    public void giveBack(List<Entry> dirty, List<String> deleted) {
         dirty.forEach(entry -> entry.dirty = true);
         deletedNames.addAll(deleted);
     }
 
     /** Reads the consumers' files when the stream is opened; of one that is missing or damaged, its copy. */
-    void load(FoundFiles found) throws IOException {
+    public void load(FoundFiles found) throws IOException {
         Set<Path> states = new TreeSet<>();
         for (Path path : found.consumers()) {
             Path state = StreamFiles.isConsumer(path) ? path : context.files().consumerOfCopy(path);
@@ -294,7 +294,7 @@ final class Consumers {
     }
 
     /** Applies an entry of the journal, unless the consumer holds it. */
-    void replay(byte type, byte[] bytes, int offset, int length, long position) {
+    public void replay(byte type, byte[] bytes, int offset, int length, long position) {
         int id = Bytes.getInt(bytes, offset);
         Entry entry = byId.get(id);
         if (type == JournalEntries.CONSUMER_CREATE) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *   bytes u64 | lost sequences, as in a record of deletes
  * </pre>
  */
-final class DamageLog {
+public final class DamageLog {
     private static final int SEQUENCES_MAX = 100_000;
     private static final int REPORTS_MAX = 200;
 
@@ -33,12 +33,12 @@ final class DamageLog {
     private boolean dirty;
 
     /** @param missing null unless the store has replicas */
-    DamageLog(@Nullable MissingData missing) {
+    public DamageLog(@Nullable MissingData missing) {
         this.missing = missing;
     }
 
     /** The configuration or the ids of messages cannot be read. */
-    void report(RepairPart part, String text) {
+    public void report(RepairPart part, String text) {
         report(text);
         if (missing != null) {
             missing.add(part, 1, part == RepairPart.IDS ? MissingData.ALL : 1);
@@ -46,7 +46,7 @@ final class DamageLog {
     }
 
     /** Something is lost, or may be. */
-    void report(String text) {
+    public void report(String text) {
         if (reports.size() < REPORTS_MAX && !reports.contains(text)) {
             reports.add(text);
         } else if (reports.size() == REPORTS_MAX) {
@@ -55,14 +55,14 @@ final class DamageLog {
     }
 
     /** Something was damaged, but is known from another place: nothing is lost. */
-    void mended(String text) {
+    public void mended(String text) {
         if (mended.size() < REPORTS_MAX) {
             mended.add(text);
         }
     }
 
     /** What was reported since this was asked last. */
-    List<String> news() {
+    public List<String> news() {
         List<String> news = List.copyOf(reports.subList(told, reports.size()));
         if (missing != null) {
             reports.clear(); // they will be repaired, and are no part of the stream's state
@@ -72,14 +72,14 @@ final class DamageLog {
     }
 
     /** What was mended since this was asked last. */
-    List<String> newlyMended() {
+    public List<String> newlyMended() {
         List<String> news = List.copyOf(mended);
         mended.clear();
         return news;
     }
 
     /** Messages are lost, {@code to} inclusive; returns how many of them were not known to be. */
-    long lost(long from, long to) {
+    public long lost(long from, long to) {
         if (missing == null) {
             return giveUp(from, to);
         }
@@ -87,25 +87,25 @@ final class DamageLog {
     }
 
     /** The same for messages that no replica has either. */
-    long giveUp(long from, long to) {
+    public long giveUp(long from, long to) {
         long added = sequences.add(from, to);
         dirty |= added > 0;
         return added;
     }
 
     /** These sequences are not lost: they can be read, or were deleted. */
-    void notLost(long from, long to) {
+    public void notLost(long from, long to) {
         if (sequences.count() > 0) {
             dirty |= sequences.remove(from, to) > 0;
         }
     }
 
-    SequenceSet sequences() {
+    public SequenceSet sequences() {
         return sequences;
     }
 
     /** Bytes of a file mean nothing. */
-    void bytes(long count) {
+    public void bytes(long count) {
         if (missing == null) {
             bytes += count;
             dirty |= count > 0;
@@ -113,23 +113,22 @@ final class DamageLog {
     }
 
     /** Whether anything was wrong in this life: the next checkpoint puts it right as far as it can. */
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return reports.isEmpty() && mended.isEmpty() && !dirty;
     }
 
-    @Nullable
-    StoreDamage get() {
+    public @Nullable StoreDamage get() {
         return reports.isEmpty() && sequences.count() == 0
                 ? null
                 : new StoreDamage(sequences.list(SEQUENCES_MAX), sequences.count(), bytes, List.copyOf(reports));
     }
 
-    boolean isDirty() {
+    public boolean isDirty() {
         return dirty;
     }
 
     /** The file that keeps it; {@link #giveBack} if it was not written. */
-    byte[] capture(long asset) {
+    public byte[] capture(long asset) {
         SequenceRanges ranges = new SequenceRanges();
         sequences.forEach(0, Long.MAX_VALUE, ranges::add);
         byte[] body = new byte[Long.BYTES + ranges.encodedMax()];
@@ -139,12 +138,12 @@ final class DamageLog {
         return FileFrame.of(FileFrame.LOST, asset, Arrays.copyOf(body, end));
     }
 
-    void giveBack() {
+    public void giveBack() {
         dirty = true;
     }
 
     /** Reads what earlier lives have found. */
-    void load(Disk disk, Path path) throws IOException {
+    public void load(Disk disk, Path path) throws IOException {
         try {
             FileFrame frame = FileFrame.read(disk, path, FileFrame.LOST);
             ByteBuffer body = frame.body();

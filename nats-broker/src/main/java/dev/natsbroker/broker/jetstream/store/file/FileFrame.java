@@ -22,20 +22,20 @@ import java.nio.file.Path;
  * @param asset the stream's asset id
  * @param bytes the whole frame
  */
-record FileFrame(byte kind, long asset, byte[] bytes) {
-    static final byte STREAM = 1;
+public record FileFrame(byte kind, long asset, byte[] bytes) {
+    public static final byte STREAM = 1;
     static final byte CONSUMER = 2;
     static final byte CHECKPOINT = 3;
-    static final byte INDEX = 4;
-    static final byte IDS = 5;
-    static final byte NOTE = 6;
-    static final byte LOST = 7;
-    static final byte DELETIONS = 8;
+    public static final byte INDEX = 4;
+    public static final byte IDS = 5;
+    public static final byte NOTE = 6;
+    public static final byte LOST = 7;
+    public static final byte DELETIONS = 8;
 
     /** Where the body starts. */
-    static final int BODY = 20;
+    public static final int BODY = 20;
 
-    static final int TRAILER = 4;
+    public static final int TRAILER = 4;
     /** The version that this code writes, and the only one that it reads. */
     static final int VERSION = 1;
 
@@ -47,7 +47,7 @@ record FileFrame(byte kind, long asset, byte[] bytes) {
     private static final String TEMPORARY = ".tmp";
 
     /** A frame with space for a body of {@code bodyLength} bytes, to be filled and then {@linkplain #seal sealed}. */
-    static byte[] allocate(byte kind, long asset, int bodyLength) {
+    public static byte[] allocate(byte kind, long asset, int bodyLength) {
         byte[] bytes = new byte[BODY + bodyLength + TRAILER];
         Bytes.putInt(bytes, 0, MAGIC);
         Bytes.putShort(bytes, VERSION_AT, VERSION);
@@ -58,24 +58,24 @@ record FileFrame(byte kind, long asset, byte[] bytes) {
     }
 
     /** Adds the checksum. */
-    static byte[] seal(byte[] bytes) {
+    public static byte[] seal(byte[] bytes) {
         Bytes.putInt(bytes, bytes.length - TRAILER, checksum(bytes));
         return bytes;
     }
 
-    static byte[] of(byte kind, long asset, byte[] body) {
+    public static byte[] of(byte kind, long asset, byte[] body) {
         byte[] bytes = allocate(kind, asset, body.length);
         System.arraycopy(body, 0, bytes, BODY, body.length);
         return seal(bytes);
     }
 
     /** The end of the body. */
-    int end() {
+    public int end() {
         return bytes.length - TRAILER;
     }
 
     /** The body for reading, little-endian. */
-    ByteBuffer body() {
+    public ByteBuffer body() {
         return ByteBuffer.wrap(bytes, BODY, end() - BODY).slice().order(java.nio.ByteOrder.LITTLE_ENDIAN);
     }
 
@@ -85,7 +85,7 @@ record FileFrame(byte kind, long asset, byte[] bytes) {
      * @throws DamagedFileException if the content is not what was written
      * @throws UnreadableStoreException if it is intact, but of a version that this code does not know
      */
-    static FileFrame read(Disk disk, Path path, byte kind) throws IOException {
+    public static FileFrame read(Disk disk, Path path, byte kind) throws IOException {
         byte[] bytes = disk.read(path);
         if (bytes.length < BODY + TRAILER || Bytes.getInt(bytes, 0) != MAGIC) {
             throw new DamagedFileException(path + " is no file of this store, or its start is damaged");
@@ -104,7 +104,7 @@ record FileFrame(byte kind, long asset, byte[] bytes) {
     }
 
     /** Replaces a file atomically; durable once the directory is synced. */
-    static void replace(Disk disk, Path path, byte[] bytes) throws IOException {
+    public static void replace(Disk disk, Path path, byte[] bytes) throws IOException {
         try {
             SmallFiles.replace(disk, path, TEMPORARY, ByteBuffer.wrap(bytes));
         } catch (LostWritesException e) {
@@ -114,14 +114,14 @@ record FileFrame(byte kind, long asset, byte[] bytes) {
     }
 
     /** Puts a file out of the way that cannot be read: it is reported once, and never deleted or overwritten. */
-    static void putAside(Disk disk, Path path) throws IOException {
+    public static void putAside(Disk disk, Path path) throws IOException {
         if (disk.exists(path)) {
             disk.move(path, path.resolveSibling(path.getFileName() + ".damaged"));
         }
     }
 
     /** Writes a second copy of something that is durable: nobody waits for it, and a start does without it. */
-    static void writeCopy(Disk disk, Path path, byte[] bytes) throws IOException {
+    public static void writeCopy(Disk disk, Path path, byte[] bytes) throws IOException {
         disk.delete(path);
         try (DiskFile file = disk.open(path)) {
             file.write(ByteBuffer.wrap(bytes), 0);
@@ -129,7 +129,7 @@ record FileFrame(byte kind, long asset, byte[] bytes) {
     }
 
     /** Whether it is a temporary file of {@link #replace}, left by a crash. */
-    static boolean isTemporary(Path path) {
+    public static boolean isTemporary(Path path) {
         return path.toString().endsWith(TEMPORARY);
     }
 

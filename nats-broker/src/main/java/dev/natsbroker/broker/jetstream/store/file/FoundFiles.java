@@ -12,9 +12,9 @@ import java.util.List;
  * @param messages in that of its messages
  * @param consumers in that of its consumers
  */
-record FoundFiles(List<Path> own, List<Path> messages, List<Path> consumers) {
+public record FoundFiles(List<Path> own, List<Path> messages, List<Path> consumers) {
     /** Also makes the directories that are missing: copies of a store often lack the empty ones. */
-    static FoundFiles list(Disk disk, StreamFiles files) throws IOException {
+    public static FoundFiles list(Disk disk, StreamFiles files) throws IOException {
         List<Path> own = disk.list(files.directory());
         return new FoundFiles(own, listOrMake(disk, files.messages()), listOrMake(disk, files.consumers()));
     }

@@ -25,18 +25,18 @@ import java.util.concurrent.ThreadLocalRandom;
  *   number of the first entry u64 | entries n u32 | n × (sequence u64 | date i64 | length u32 | id)
  * </pre>
  */
-final class IdFiles {
+public final class IdFiles {
     private static final byte[] ID_HEADER = "Nats-Msg-Id:".getBytes(StandardCharsets.US_ASCII);
 
     /** So many entries lie in one file. */
-    static final int PART = 1 << 14;
+    public static final int PART = 1 << 14;
 
     private static final int FIXED = 12;
     private static final int ENTRY = 20;
 
     /** A file to be written; the entries are encoded by who writes it. */
-    record NewPart(Path path, long asset, DedupeTable.Entries entries) {
-        byte[] encode() {
+    public record NewPart(Path path, long asset, DedupeTable.Entries entries) {
+        public byte[] encode() {
             int length = Math.toIntExact(FIXED + (long) ENTRY * entries.count() + entries.idBytes());
             byte[] bytes = FileFrame.allocate(FileFrame.IDS, asset, length);
             ByteBuffer body = new FileFrame(FileFrame.IDS, asset, bytes).body();
@@ -68,11 +68,11 @@ final class IdFiles {
         this.damage = damage;
     }
 
-    DedupeTable table() {
+    public DedupeTable table() {
         return table;
     }
 
-    List<String> fileNames() {
+    public List<String> fileNames() {
         List<String> names = new ArrayList<>();
         parts.forEach((part, checkpoint) ->
                 names.add(String.valueOf(files.ids(part, checkpoint).getFileName())));
@@ -80,12 +80,12 @@ final class IdFiles {
     }
 
     /** Whether all ids are here that are remembered; else the messages tell more. */
-    boolean isComplete() {
+    public boolean isComplete() {
         return complete;
     }
 
     /** Some are lost. */
-    void readAgain() {
+    public void readAgain() {
         complete = false;
     }
 
@@ -165,14 +165,14 @@ final class IdFiles {
         }
     }
 
-    void replay(byte[] id, int offset, int length, long sequence, long date) {
+    public void replay(byte[] id, int offset, int length, long sequence, long date) {
         if (sequence > table.lastSequence()) {
             table.put(id, offset, length, sequence, date);
         }
     }
 
     /** Gathers the files that checkpoint {@code number} has to write, and adds those to {@code obsolete} that are needless after it. */
-    List<NewPart> capture(long number, List<Path> obsolete) {
+    public List<NewPart> capture(long number, List<Path> obsolete) {
         List<NewPart> grown = new ArrayList<>();
         long next = table.nextNumber();
         for (long part = Math.max(written, table.firstNumber()) / PART; part * PART < next && written < next; part++) {
@@ -195,7 +195,7 @@ final class IdFiles {
     }
 
     /** These files were not written, or do not count: the next checkpoint writes their entries again. */
-    void giveBack(List<NewPart> grown) {
+    public void giveBack(List<NewPart> grown) {
         if (!grown.isEmpty()) {
             written = Math.min(written, grown.get(0).entries().from());
         }

@@ -24,20 +24,20 @@ import java.nio.charset.StandardCharsets;
  *
  * A purge is logged with what it came down to: applied twice it does nothing the second time.
  */
-final class JournalEntries {
-    static final byte APPEND = 1;
-    static final byte SKIP = 2;
-    static final byte REMOVE = 3;
-    static final byte PURGE = 4;
-    static final byte STREAM_UPDATE = 5;
-    static final byte CONSUMER_CREATE = 6;
-    static final byte CONSUMER_UPDATE = 7;
-    static final byte CONSUMER_DELETE = 8;
-    static final byte CONSUMER_EFFECT = 9;
-    static final byte GROUP_BEGIN = 10;
-    static final byte GROUP_END = 11;
-    static final byte MESSAGE_ID = 12;
-    static final byte NOTE = 13;
+public final class JournalEntries {
+    public static final byte APPEND = 1;
+    public static final byte SKIP = 2;
+    public static final byte REMOVE = 3;
+    public static final byte PURGE = 4;
+    public static final byte STREAM_UPDATE = 5;
+    public static final byte CONSUMER_CREATE = 6;
+    public static final byte CONSUMER_UPDATE = 7;
+    public static final byte CONSUMER_DELETE = 8;
+    public static final byte CONSUMER_EFFECT = 9;
+    public static final byte GROUP_BEGIN = 10;
+    public static final byte GROUP_END = 11;
+    public static final byte MESSAGE_ID = 12;
+    public static final byte NOTE = 13;
 
     private final CommandLog log;
     private final long asset;
@@ -45,14 +45,14 @@ final class JournalEntries {
     private byte[] scratch = new byte[64];
     private boolean silent;
 
-    JournalEntries(StoreContext context, StoreProgress progress) {
+    public JournalEntries(StoreContext context, StoreProgress progress) {
         this.log = context.log();
         this.asset = context.asset();
         this.progress = progress;
     }
 
     /** Nothing is logged any more: the stream is being deleted, and a crash before that is done must leave it as it was. */
-    void silence() {
+    public void silence() {
         silent = true;
     }
 
@@ -65,23 +65,23 @@ final class JournalEntries {
         progress.advanceTo(append(type, bytes, offset, length));
     }
 
-    void append(byte[] record, int at, int length) {
+    public void append(byte[] record, int at, int length) {
         ofStream(APPEND, record, at, length);
     }
 
-    void skip(long sequence, long time) {
+    public void skip(long sequence, long time) {
         Bytes.putLong(scratch, 0, sequence);
         Bytes.putLong(scratch, 8, time);
         ofStream(SKIP, scratch, 0, 16);
     }
 
-    void remove(long sequence, boolean erase) {
+    public void remove(long sequence, boolean erase) {
         Bytes.putLong(scratch, 0, sequence);
         scratch[8] = (byte) (erase ? 1 : 0);
         ofStream(REMOVE, scratch, 0, 9);
     }
 
-    void purge(long below, long lastSequence, byte[] filter) {
+    public void purge(long below, long lastSequence, byte[] filter) {
         ensure(16 + filter.length);
         Bytes.putLong(scratch, 0, below);
         Bytes.putLong(scratch, 8, lastSequence);
@@ -89,15 +89,15 @@ final class JournalEntries {
         ofStream(PURGE, scratch, 0, 16 + filter.length);
     }
 
-    void groupBegin() {
+    public void groupBegin() {
         ofStream(GROUP_BEGIN, scratch, 0, 0);
     }
 
-    void groupEnd() {
+    public void groupEnd() {
         ofStream(GROUP_END, scratch, 0, 0);
     }
 
-    void messageId(byte[] id, int offset, int length, long sequence, long date) {
+    public void messageId(byte[] id, int offset, int length, long sequence, long date) {
         ensure(16 + length);
         Bytes.putLong(scratch, 0, sequence);
         Bytes.putLong(scratch, 8, date);
@@ -105,15 +105,15 @@ final class JournalEntries {
         ofStream(MESSAGE_ID, scratch, 0, 16 + length);
     }
 
-    void note(byte[] bytes) {
+    public void note(byte[] bytes) {
         ofStream(NOTE, bytes, 0, bytes.length);
     }
 
-    void streamUpdate(byte[] meta) {
+    public void streamUpdate(byte[] meta) {
         ofStream(STREAM_UPDATE, meta, 0, meta.length);
     }
 
-    long consumerCreate(int id, String name, byte[] meta, byte[] snapshot) {
+    public long consumerCreate(int id, String name, byte[] meta, byte[] snapshot) {
         byte[] nameBytes = name.getBytes(StandardCharsets.UTF_8);
         int length = 10 + nameBytes.length + meta.length + snapshot.length;
         ensure(length);
@@ -126,15 +126,15 @@ final class JournalEntries {
         return append(CONSUMER_CREATE, scratch, 0, length);
     }
 
-    long consumerUpdate(int id, byte[] meta) {
+    public long consumerUpdate(int id, byte[] meta) {
         return ofConsumer(CONSUMER_UPDATE, id, meta, 0, meta.length);
     }
 
-    long consumerDelete(int id) {
+    public long consumerDelete(int id) {
         return ofConsumer(CONSUMER_DELETE, id, scratch, 0, 0);
     }
 
-    long consumerEffect(int id, byte[] effect, int offset, int length) {
+    public long consumerEffect(int id, byte[] effect, int offset, int length) {
         return ofConsumer(CONSUMER_EFFECT, id, effect, offset, length);
     }
 

@@ -7,7 +7,7 @@ import dev.natsbroker.broker.jetstream.store.StoreFullException;
  * Changes a stream's messages: each change is prepared, then logged, then applied. One that is logged and cannot be applied (for lack of memory,
  * for instance) fails the store: the next start replays it, and until then nothing may follow it. Owned by the stream's lane.
  */
-final class LoggedChanges {
+public final class LoggedChanges {
     private final StoreContext context;
     private final StoreHealth health;
     private final JournalEntries entries;
@@ -21,7 +21,7 @@ final class LoggedChanges {
 
     private final RecordCodec codec = new RecordCodec();
 
-    LoggedChanges(
+    public LoggedChanges(
             StoreContext context,
             StoreHealth health,
             JournalEntries entries,
@@ -44,21 +44,21 @@ final class LoggedChanges {
         this.removal = removal;
     }
 
-    void beginGroup() {
+    public void beginGroup() {
         health.ensureAlive();
         entries.groupBegin();
         progress.beginGroup();
     }
 
     /** A store that has failed does not end its group, so that nothing of it is there after the next start. */
-    void endGroup() {
+    public void endGroup() {
         progress.endGroup();
         if (!health.hasFailed()) {
             entries.groupEnd();
         }
     }
 
-    void append(NewMessage message) {
+    public void append(NewMessage message) {
         requireSpaceInLog();
         if (message.sequence != totals.last() + 1) {
             throw new IllegalArgumentException(
@@ -80,7 +80,7 @@ final class LoggedChanges {
         }
     }
 
-    void skipTo(long sequence, long timeNanos) {
+    public void skipTo(long sequence, long timeNanos) {
         if (sequence <= totals.last()) {
             return;
         }
@@ -102,7 +102,7 @@ final class LoggedChanges {
         }
     }
 
-    boolean remove(long sequence, boolean erase) {
+    public boolean remove(long sequence, boolean erase) {
         Segment segment = segments.live(sequence);
         if (segment == null) {
             return false;

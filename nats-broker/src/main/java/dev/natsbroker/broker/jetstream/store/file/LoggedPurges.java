@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * meanwhile do not change the result: new messages lie after its range, and other removals would have happened anyway. A checkpoint between two
  * steps covers the entry but only a part of the purge, so the next step logs it again.
  */
-record LoggedPurges(
+public record LoggedPurges(
         StoreHealth health,
         JournalEntries entries,
         SubjectTable table,
@@ -25,7 +25,7 @@ record LoggedPurges(
     /** Up to this many messages to keep are searched one by one, more by segment. */
     private static final int FEW_KEPT = 64;
 
-    Purge begin(byte[] filter, long belowSequence, long keep) {
+    public Purge begin(byte[] filter, long belowSequence, long keep) {
         health.ensureAlive();
         return new Steps(filter, belowSequence, keep);
     }

@@ -10,7 +10,7 @@ import java.util.Objects;
  * Applies logged effects to the messages of a stream: the same code for a change that was just logged and for one that is replayed. Owned
  * by the stream's lane.
  */
-record MessageChanges(
+public record MessageChanges(
         SubjectTable table,
         Segments segments,
         SegmentWriter writer,
@@ -58,7 +58,7 @@ record MessageChanges(
     }
 
     /** Moves the last sequence on. */
-    void skip(long sequence, long timeNanos) {
+    public void skip(long sequence, long timeNanos) {
         writer.prepare(totals.last() + 1, RecordCodec.HEADER);
         totals.advanceTo(sequence, timeNanos == 0 ? totals.lastTime() : timeNanos);
         writer.noteLast();
@@ -72,7 +72,7 @@ record MessageChanges(
     }
 
     /** Begins to remove what matches below a sequence. */
-    MessagePurge purge(SubjectFilter filter, byte[] filterBytes, long below) {
+    public MessagePurge purge(SubjectFilter filter, byte[] filterBytes, long below) {
         return new MessagePurge(segments, totals, damage, search, removal, filter, filterBytes, below);
     }
 
@@ -90,7 +90,7 @@ record MessageChanges(
      * @param checkpointed whether the checkpoint holds it: only the erasure that follows a checkpoint may be missing then
      * @return whether it was new
      */
-    boolean replay(byte type, byte[] bytes, int offset, int length, boolean checkpointed) {
+    public boolean replay(byte type, byte[] bytes, int offset, int length, boolean checkpointed) {
         if (!checkpointed) {
             replay(type, bytes, offset, length);
         } else if (type == JournalEntries.REMOVE && bytes[offset + 8] != 0) {
@@ -129,7 +129,7 @@ record MessageChanges(
     }
 
     /** Removes what is live of a range, {@code to} inclusive. */
-    void removeAll(long from, long to, boolean erase) {
+    public void removeAll(long from, long to, boolean erase) {
         for (long sequence = segments.nextLive(from);
                 sequence != 0 && sequence <= to;
                 sequence = segments.nextLive(sequence + 1)) {

@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the messages of a stream, and reports those that are damaged. Owned by the stream's lane. */
-final class MessageReading {
+public final class MessageReading {
     private final SubjectTable table;
     private final Segments segments;
     private final SegmentReader reader;
@@ -21,7 +21,7 @@ final class MessageReading {
     private long firstTimeOf = -1;
     private long firstTime;
 
-    MessageReading(
+    public MessageReading(
             SubjectTable table,
             Segments segments,
             SegmentReader reader,
@@ -39,7 +39,7 @@ final class MessageReading {
     }
 
     /** The time of the oldest message, 0 if there is none. */
-    long firstTimeNanos() {
+    public long firstTimeNanos() {
         while (firstTimeOf != totals.first() && totals.messages() > 0) {
             long first = totals.first();
             if (read(first, probe)) {
@@ -57,7 +57,7 @@ final class MessageReading {
      *
      * @throws MissingMessageException if other replicas may have it
      */
-    boolean read(long sequence, StoredMessage into) {
+    public boolean read(long sequence, StoredMessage into) {
         if (tryRead(sequence, into)) {
             return true;
         }
@@ -68,7 +68,7 @@ final class MessageReading {
     }
 
     /** Shows the subject of a message, from the index. */
-    boolean readSubject(long sequence, StoredMessage into) {
+    public boolean readSubject(long sequence, StoredMessage into) {
         Segment segment = segments.live(sequence);
         SegmentIndex index = segment == null ? null : segments.indexOf(segment);
         int local =
@@ -82,7 +82,7 @@ final class MessageReading {
     }
 
     /** The record of a message, or null if it cannot be read. */
-    byte @Nullable [] copyOfRecord(long sequence) {
+    public byte @Nullable [] copyOfRecord(long sequence) {
         if (!tryRead(sequence, probe)) {
             return null;
         }
@@ -143,7 +143,7 @@ final class MessageReading {
     }
 
     /** The first sequence whose message is not older; last + 1 if there is none. Looks at few messages. */
-    long firstAtOrAfter(long timeNanos) {
+    public long firstAtOrAfter(long timeNanos) {
         for (Segment segment : List.copyOf(segments.all())) {
             if (segment.messages > 0 && segment.lastTime >= timeNanos) {
                 long found = firstAtOrAfter(segment, timeNanos);

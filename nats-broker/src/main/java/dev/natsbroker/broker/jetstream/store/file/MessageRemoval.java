@@ -14,7 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Removes messages from the indexes and totals of a store. Owned by the stream's lane. */
-final class MessageRemoval {
+public final class MessageRemoval {
     /** A message in a file whose bytes are to be overwritten. */
     record Erasure(Segment segment, long sequence) {}
 
@@ -30,7 +30,7 @@ final class MessageRemoval {
     private @Nullable RemovalListener listener;
     private byte[] subject = new byte[64];
 
-    MessageRemoval(
+    public MessageRemoval(
             StoreContext context,
             SubjectTable table,
             Segments segments,
@@ -49,7 +49,7 @@ final class MessageRemoval {
         this.search = search;
     }
 
-    void listener(RemovalListener removalListener) {
+    public void listener(RemovalListener removalListener) {
         listener = removalListener;
     }
 
@@ -84,7 +84,7 @@ final class MessageRemoval {
     }
 
     /** The same for a live message of any segment. */
-    void forget(long sequence) {
+    public void forget(long sequence) {
         forget(Objects.requireNonNull(segments.live(sequence)), sequence);
     }
 

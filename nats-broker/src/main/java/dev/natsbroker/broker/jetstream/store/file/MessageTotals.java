@@ -6,7 +6,7 @@ import dev.natsbroker.broker.jetstream.store.RangeVisitor;
  * The number and size of a stream's messages, and its first and last sequence. The first sequence is that of the oldest message. Without
  * messages it is the last plus one, or 0 if there never was one. Owned by the stream's lane.
  */
-final class MessageTotals {
+public final class MessageTotals {
     private final Segments segments;
     private long messages;
     private long bytes;
@@ -14,27 +14,27 @@ final class MessageTotals {
     private long last;
     private long lastTime;
 
-    MessageTotals(Segments segments) {
+    public MessageTotals(Segments segments) {
         this.segments = segments;
     }
 
-    long messages() {
+    public long messages() {
         return messages;
     }
 
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 
-    long first() {
+    public long first() {
         return first;
     }
 
-    long last() {
+    public long last() {
         return last;
     }
 
-    long lastTime() {
+    public long lastTime() {
         return lastTime;
     }
 
@@ -48,7 +48,7 @@ final class MessageTotals {
     }
 
     /** Moves the last sequence forward without a message. */
-    void advanceTo(long sequence, long time) {
+    public void advanceTo(long sequence, long time) {
         last = sequence;
         lastTime = time;
         first = messages == 0 ? last + 1 : first;
@@ -76,7 +76,7 @@ final class MessageTotals {
     }
 
     /** Visits up to {@code ranges} ranges of deleted sequences; returns the sequence to continue from, 0 at the end. */
-    long deleted(long from, int ranges, RangeVisitor visitor) {
+    public long deleted(long from, int ranges, RangeVisitor visitor) {
         long sequence = Math.max(from, first);
         for (int i = 0; i < ranges && messages > 0 && sequence <= last; i++) {
             long live = segments.nextLive(sequence);

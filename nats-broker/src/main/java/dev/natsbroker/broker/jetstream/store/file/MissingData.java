@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
  *   | erases u8 | one {@link SequenceSet} for each {@link RepairPart} |          nothing if nothing is missing
  * </pre>
  */
-final class MissingData {
+public final class MissingData {
     /** The end of a range that has none. */
-    static final long ALL = Long.MAX_VALUE - 1;
+    public static final long ALL = Long.MAX_VALUE - 1;
 
     private final Map<RepairPart, SequenceSet> parts = new EnumMap<>(RepairPart.class);
     private volatile boolean isEmpty = true;
@@ -28,40 +28,40 @@ final class MissingData {
     private boolean erases;
 
     /** Any thread may ask. */
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return isEmpty;
     }
 
     /** How many messages are missing, at most. Any thread may ask. */
-    long messages() {
+    public long messages() {
         return messages;
     }
 
     /** Another number after each change. */
-    long revision() {
+    public long revision() {
         return revision;
     }
 
-    boolean lacks(RepairPart part) {
+    public boolean lacks(RepairPart part) {
         return !isEmpty && parts.containsKey(part);
     }
 
-    boolean lacks(RepairPart part, long number) {
+    public boolean lacks(RepairPart part, long number) {
         return lacks(part) && of(part).contains(number);
     }
 
     /** The numbers of a part, for reading. */
-    SequenceSet of(RepairPart part) {
+    public SequenceSet of(RepairPart part) {
         return Objects.requireNonNullElseGet(parts.get(part), SequenceSet::new);
     }
 
     /** Returns how many of the numbers are new. */
-    long add(RepairPart part, long from, long to) {
+    public long add(RepairPart part, long from, long to) {
         return changed(
                 part, parts.computeIfAbsent(part, any -> new SequenceSet()).add(Math.max(1, from), to));
     }
 
-    void remove(RepairPart part, long from, long to) {
+    public void remove(RepairPart part, long from, long to) {
         if (lacks(part)) {
             changed(part, of(part).remove(from, to));
         }
@@ -80,7 +80,7 @@ final class MissingData {
         return count;
     }
 
-    byte[] encode() {
+    public byte[] encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         if (!isEmpty) {
             bytes.write(erases ? 1 : 0);
@@ -92,7 +92,7 @@ final class MissingData {
     }
 
     /** Adds what {@link #encode} has written. */
-    void load(byte[] encoded) {
+    public void load(byte[] encoded) {
         if (encoded.length > 0) {
             ByteBuffer bytes = Bytes.wrap(encoded).position(1);
             for (RepairPart part : RepairPart.values()) {
@@ -134,11 +134,11 @@ final class MissingData {
     }
 
     /** Whether some of the missed deletions erased their messages. It is unknown which, so a repair erases all. */
-    boolean erases() {
+    public boolean erases() {
         return erases;
     }
 
-    void markErases() {
+    public void markErases() {
         erases = true;
     }
 }

@@ -3,4 +3,4 @@ package dev.natsbroker.broker.jetstream.store.file;
 import java.nio.file.Path;
 
 /** The next contents of a file that is replaced as a whole. */
-record NewFile(Path path, byte[] bytes) {}
+public record NewFile(Path path, byte[] bytes) {}

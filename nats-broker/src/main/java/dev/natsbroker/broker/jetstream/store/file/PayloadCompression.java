@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Deflates payloads that get smaller by it, each on its own, so that any record can be read alone. Owned by the stream's lane. (NATS
  * names {@code s2}; what is on the disk is ours, and the JDK brings Deflate.)
  */
-final class PayloadCompression {
+public final class PayloadCompression {
     /** Below, the effort does not pay. */
     private static final int PAYLOAD_MIN = 128;
 
@@ -21,7 +21,7 @@ final class PayloadCompression {
     private byte[] scratch = {};
 
     /** Whether new records are compressed. Old ones can be read in any case. */
-    void enabled(boolean compress) {
+    public void enabled(boolean compress) {
         enabled = compress;
     }
 
@@ -46,7 +46,7 @@ final class PayloadCompression {
     }
 
     /** Shows the message of an intact compressed record; returns false if it cannot be inflated. */
-    boolean show(byte[] bytes, int at, StoredMessage into) {
+    public boolean show(byte[] bytes, int at, StoredMessage into) {
         int head = RecordCodec.subjectLength(bytes, at) + RecordCodec.headersLength(bytes, at);
         int raw = RecordCodec.payloadLength(bytes, at);
         if (raw < 0) {
@@ -85,7 +85,7 @@ final class PayloadCompression {
     }
 
     /** Releases memory; it is allocated again when needed. */
-    void release() {
+    public void release() {
         scratch = new byte[0];
         if (deflater != null) {
             deflater.end();

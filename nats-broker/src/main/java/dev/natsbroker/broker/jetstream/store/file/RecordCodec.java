@@ -23,12 +23,12 @@ import java.util.zip.CRC32C;
  *   <li>{@link #ERASED}: was a message, its content is overwritten with zeros.
  * </ul>
  */
-final class RecordCodec {
-    static final int HEADER = 32;
-    static final byte MESSAGE = 1;
-    static final byte DELETES = 2;
-    static final byte SKIP = 3;
-    static final byte ERASED = 4;
+public final class RecordCodec {
+    public static final int HEADER = 32;
+    public static final byte MESSAGE = 1;
+    public static final byte DELETES = 2;
+    public static final byte SKIP = 3;
+    public static final byte ERASED = 4;
     static final int COMPRESSED = 1;
 
     /** What a device writes as a whole, at least. */
@@ -46,12 +46,12 @@ final class RecordCodec {
     private final CRC32C crc = new CRC32C();
 
     /** The length of an uncompressed message's record; more than an int can hold is possible. */
-    static long lengthOf(NewMessage message) {
+    public static long lengthOf(NewMessage message) {
         return (long) HEADER + message.subjectLength + message.headersLength + message.payloadLength;
     }
 
     /** Encodes a message; returns the record's length. */
-    int encode(byte[] target, int at, NewMessage message, PayloadCompression compression) {
+    public int encode(byte[] target, int at, NewMessage message, PayloadCompression compression) {
         int subjectAt = at + HEADER;
         int headersAt = subjectAt + message.subjectLength;
         int payloadAt = headersAt + message.headersLength;
@@ -71,14 +71,14 @@ final class RecordCodec {
     }
 
     /** Completes a record without subject and headers whose {@code bodyLength} bytes lie after its header; returns its length. */
-    int encodePlain(byte[] target, int at, byte kind, long sequence, long time, int bodyLength) {
+    public int encodePlain(byte[] target, int at, byte kind, long sequence, long time, int bodyLength) {
         putSizes(target, at, 0, 0);
         finish(target, at, HEADER + bodyLength, kind, 0, sequence, time);
         return HEADER + bodyLength;
     }
 
     /** Overwrites the record's content. */
-    void erase(byte[] bytes, int at) {
+    public void erase(byte[] bytes, int at) {
         int length = length(bytes, at);
         java.util.Arrays.fill(bytes, at + HEADER, at + length, (byte) 0);
         encodePlain(bytes, at, ERASED, sequence(bytes, at), time(bytes, at), length - HEADER);
@@ -127,7 +127,7 @@ final class RecordCodec {
     }
 
     /** Whether a whole, undamaged record starts at {@code at} and ends before {@code end}. */
-    boolean isIntact(byte[] bytes, int at, int end) {
+    public boolean isIntact(byte[] bytes, int at, int end) {
         return isPlausible(bytes, at, end)
                 && checksum(bytes, at, length(bytes, at)) == Bytes.getInt(bytes, at + CRC_AT)
                 && partsLength(bytes, at) <= length(bytes, at);
@@ -152,7 +152,7 @@ final class RecordCodec {
         return headers < 0 ? Long.MAX_VALUE : HEADER + subjectLength(bytes, at) + headers + compressed;
     }
 
-    static int length(byte[] bytes, int at) {
+    public static int length(byte[] bytes, int at) {
         return Bytes.getInt(bytes, at);
     }
 
@@ -161,48 +161,48 @@ final class RecordCodec {
         return Bytes.getInt(bytes, at + CRC_AT);
     }
 
-    static byte kind(byte[] bytes, int at) {
+    public static byte kind(byte[] bytes, int at) {
         return bytes[at + KIND_AT];
     }
 
-    static boolean isCompressed(byte[] bytes, int at) {
+    public static boolean isCompressed(byte[] bytes, int at) {
         return (bytes[at + FLAGS_AT] & COMPRESSED) != 0;
     }
 
-    static int subjectLength(byte[] bytes, int at) {
+    public static int subjectLength(byte[] bytes, int at) {
         return Bytes.getShort(bytes, at + SUBJECT_AT);
     }
 
-    static int headersLength(byte[] bytes, int at) {
+    public static int headersLength(byte[] bytes, int at) {
         return Bytes.getInt(bytes, at + HEADERS_AT);
     }
 
-    static long sequence(byte[] bytes, int at) {
+    public static long sequence(byte[] bytes, int at) {
         return Bytes.getLong(bytes, at + SEQUENCE_AT);
     }
 
-    static long time(byte[] bytes, int at) {
+    public static long time(byte[] bytes, int at) {
         return Bytes.getLong(bytes, at + TIME_AT);
     }
 
     /** Where the stored payload starts. */
-    static int payloadAt(byte[] bytes, int at) {
+    public static int payloadAt(byte[] bytes, int at) {
         return at + HEADER + subjectLength(bytes, at) + headersLength(bytes, at);
     }
 
     /** The length of the payload as it was published. */
-    static int payloadLength(byte[] bytes, int at) {
+    public static int payloadLength(byte[] bytes, int at) {
         int payloadAt = payloadAt(bytes, at);
         return isCompressed(bytes, at) ? Bytes.getInt(bytes, payloadAt) : at + length(bytes, at) - payloadAt;
     }
 
     /** The accounted size of a message (subject + payload + 30, and headers + 4 if there are any). */
-    static int sizeOf(int subjectLength, int headersLength, int payloadLength) {
+    public static int sizeOf(int subjectLength, int headersLength, int payloadLength) {
         return subjectLength + payloadLength + 30 + (headersLength == 0 ? 0 : headersLength + 4);
     }
 
     /** The accounted size of the message in a record. */
-    static int sizeOf(byte[] bytes, int at) {
+    public static int sizeOf(byte[] bytes, int at) {
         return sizeOf(subjectLength(bytes, at), headersLength(bytes, at), payloadLength(bytes, at));
     }
 }

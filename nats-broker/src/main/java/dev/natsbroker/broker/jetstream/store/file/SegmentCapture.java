@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * The segments' share of a checkpoint: which files to sync, index, erase, compact and delete, and what changes when that is done. Owned by
  * the stream's lane.
  */
-final class SegmentCapture {
+public final class SegmentCapture {
     /** An empty newest segment that is longer is replaced by a fresh one. */
     private static final int EMPTY_MAX = 64 << 10;
 
@@ -33,7 +33,7 @@ final class SegmentCapture {
     /** The checksum of the copy of deletions that was written last. */
     private int copied;
 
-    SegmentCapture(
+    public SegmentCapture(
             StoreContext context,
             int compactionsMax,
             Segments segments,
@@ -55,7 +55,7 @@ final class SegmentCapture {
     }
 
     /** Flushes the tail, begins the checkpoint, and captures the files to sync. */
-    void begin(SegmentCheckpoint work, long position) throws IOException {
+    public void begin(SegmentCheckpoint work, long position) throws IOException {
         startFreshIfMostlyDead();
         writer.flush();
         progress.beginCheckpoint(position);
@@ -63,7 +63,7 @@ final class SegmentCapture {
         captureForces(work);
     }
 
-    void capture(SegmentCheckpoint work) {
+    public void capture(SegmentCheckpoint work) {
         captureIndexes(work);
         captureDeletions(work);
         captureErasures(work);
@@ -71,7 +71,7 @@ final class SegmentCapture {
     }
 
     /** The files that the checkpoint deletes; the list is empty afterwards. */
-    List<Path> takeObsolete() {
+    public List<Path> takeObsolete() {
         List<Path> taken = obsolete;
         obsolete = new ArrayList<>();
         return taken;
@@ -101,7 +101,7 @@ final class SegmentCapture {
     }
 
     /** Whether a checkpoint would delete files or start a compaction. */
-    boolean wouldFreeSpace() {
+    public boolean wouldFreeSpace() {
         return !obsolete.isEmpty() || segments.all().stream().anyMatch(SegmentCapture::isMostlyDead);
     }
 
@@ -143,7 +143,7 @@ final class SegmentCapture {
     }
 
     /** Deletes these files with the next checkpoint. */
-    void forget(List<Path> needless) {
+    public void forget(List<Path> needless) {
         obsolete.addAll(needless);
         if (!needless.isEmpty()) {
             progress.markDirty();
@@ -211,7 +211,7 @@ final class SegmentCapture {
     }
 
     /** The segments that the checkpoint file names. */
-    List<SegmentEntry> entries(SegmentCheckpoint work) {
+    public List<SegmentEntry> entries(SegmentCheckpoint work) {
         List<SegmentEntry> entries = new ArrayList<>();
         for (Segment segment : segments.all()) {
             if (segment.written > 0) {
@@ -221,7 +221,7 @@ final class SegmentCapture {
         return entries;
     }
 
-    void done(SegmentCheckpoint work) {
+    public void done(SegmentCheckpoint work) {
 
         if (!work.compactions.isEmpty() || !work.unindexed.isEmpty()) {
             progress.markDirty();
@@ -261,7 +261,7 @@ final class SegmentCapture {
         }
     }
 
-    void abandoned(SegmentCheckpoint work) {
+    public void abandoned(SegmentCheckpoint work) {
         work.unforced.keySet().forEach(segment -> {
             segment.pinned = false;
             segment.unforced = true;

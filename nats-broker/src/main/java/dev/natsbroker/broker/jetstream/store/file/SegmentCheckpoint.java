@@ -10,7 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The segments' share of one checkpoint: filled by {@link SegmentCapture} on the lane, written on the sync thread. */
-final class SegmentCheckpoint {
+public final class SegmentCheckpoint {
     final Map<Segment, DiskFile> unforced = new LinkedHashMap<>();
     final List<Segment> indexed = new ArrayList<>();
     final List<Segment> unindexed = new ArrayList<>();
@@ -24,7 +24,7 @@ final class SegmentCheckpoint {
     final List<Compaction> compactions = new ArrayList<>();
 
     /** Syncs the segments that were written to, and writes index files; returns whether their directory needs a sync. */
-    boolean write(Disk disk) throws IOException {
+    public boolean write(Disk disk) throws IOException {
         for (DiskFile file : unforced.values()) {
             file.force();
         }
@@ -34,14 +34,14 @@ final class SegmentCheckpoint {
         return !unforced.isEmpty() || !indexFiles.isEmpty();
     }
 
-    void writeDeletionsCopy(Disk disk) throws IOException {
+    public void writeDeletionsCopy(Disk disk) throws IOException {
         if (deletionsCopy != null) {
             FileFrame.writeCopy(disk, deletionsCopy.path(), deletionsCopy.bytes());
         }
     }
 
     /** Overwrites erased messages and compacts segments, once the checkpoint is durable. */
-    void rewrite(Disk disk, StreamFiles files) throws IOException {
+    public void rewrite(Disk disk, StreamFiles files) throws IOException {
         for (Map.Entry<Segment, List<Integer>> erasure : erasures.entrySet()) {
             Segment segment = erasure.getKey();
             MessageRemoval.overwrite(disk, files.segment(segment.first, segment.generation), erasure.getValue());

@@ -21,17 +21,17 @@ import org.jspecify.annotations.Nullable;
  * @param generation how many times it was rewritten
  * @param compactedAt the number of the checkpoint whose deletions a rewritten segment does not hold any more, 0 if never rewritten
  */
-record SegmentHeader(long asset, long first, int generation, long compactedAt) {
-    static final int SIZE = 44;
+public record SegmentHeader(long asset, long first, int generation, long compactedAt) {
+    public static final int SIZE = 44;
     static final int VERSION = 1;
 
     /** The most sequences that a segment covers: its index has an entry for each. */
-    static final int SPAN_MAX = 1 << 20;
+    public static final int SPAN_MAX = 1 << 20;
 
     private static final int MAGIC = 0x4753424E; // "NBSG"
     private static final int CRC_AT = 40;
 
-    void put(byte[] target, int at) {
+    public void put(byte[] target, int at) {
         Arrays.fill(target, at, at + SIZE, (byte) 0);
         Bytes.putInt(target, at, MAGIC);
         Bytes.putShort(target, at + 4, VERSION);
@@ -47,7 +47,7 @@ record SegmentHeader(long asset, long first, int generation, long compactedAt) {
      *
      * @throws UnreadableStoreException if it is intact, but of a version that this code does not know
      */
-    static @Nullable SegmentHeader read(DiskFile file, Path path) throws IOException {
+    public static @Nullable SegmentHeader read(DiskFile file, Path path) throws IOException {
         byte[] bytes = new byte[SIZE];
         int read = file.read(ByteBuffer.wrap(bytes), 0);
         if (!isHeader(bytes, read)) {
@@ -60,7 +60,7 @@ record SegmentHeader(long asset, long first, int generation, long compactedAt) {
     }
 
     /** Whether nothing has ever been written there: the power was cut before that. */
-    static boolean isBlank(DiskFile file) throws IOException {
+    public static boolean isBlank(DiskFile file) throws IOException {
         byte[] bytes = new byte[SIZE];
         file.read(ByteBuffer.wrap(bytes), 0);
         return Arrays.equals(bytes, new byte[SIZE]);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Finds out what is lost with damaged places of a segment: messages that were there and are not deleted. What an earlier start has told of is
  * not told again. Used by one thread, for one segment after the other.
  */
-final class SegmentLosses {
+public final class SegmentLosses {
     private final StoreContext context;
     private final Segments segments;
     private final MessageTotals totals;
@@ -25,7 +25,7 @@ final class SegmentLosses {
     /** What was there once, if an index file tells it; else any sequence may have been a message. */
     private @Nullable SegmentContents before;
 
-    SegmentLosses(
+    public SegmentLosses(
             StoreContext context,
             Segments segments,
             MessageTotals totals,

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Inserts records from another replica, as a new segment or as the next generation of the segment that covers their sequences. A patch is planned
  * and installed on the stream's lane, and written in the background. No checkpoint may run meanwhile; the next one syncs the file and names it.
  */
-record SegmentPatches(
+public record SegmentPatches(
         StoreContext context,
         SubjectTable table,
         Segments segments,
@@ -38,7 +38,7 @@ record SegmentPatches(
      *
      * @param unknown no new segment spans these sequences: it would be rewritten, and grow, with each batch that has some of them
      */
-    List<Patch> plan(List<byte[]> records, SequenceSet unknown) {
+    public List<Patch> plan(List<byte[]> records, SequenceSet unknown) {
         List<Patch> patches = new ArrayList<>();
         Patch patch = null;
         for (byte[] record : records) {
@@ -60,7 +60,7 @@ record SegmentPatches(
     }
 
     /** One file to write. */
-    final class Patch {
+    public final class Patch {
 
         private final @Nullable Segment old;
         private final long first;
@@ -94,7 +94,7 @@ record SegmentPatches(
         }
 
         /** Waits for the device. */
-        void write() throws IOException {
+        public void write() throws IOException {
             Disk disk = context.disk();
             List<byte[]> all = new ArrayList<>(records);
             if (old != null) {
@@ -159,7 +159,7 @@ record SegmentPatches(
         }
 
         /** @param obsolete takes the files that the next checkpoint does not name */
-        void install(List<Path> obsolete) {
+        public void install(List<Path> obsolete) {
             SegmentContents contents = Objects.requireNonNull(result, "The patch was not written");
             Segment segment = old == null ? new Segment(first, generation) : old;
             if (old == null) {

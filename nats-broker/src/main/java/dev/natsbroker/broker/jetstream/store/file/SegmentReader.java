@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Finds records: in the tail, in what was written last, in a few windows on files that grow while they are read in order (read-ahead), or
  * among those that were read out of order. Each record that comes from a file has its checksum verified. Owned by the stream's lane.
  */
-final class SegmentReader {
+public final class SegmentReader {
     private static final int WINDOWS = 4;
     private static final int FIRST_READ = 1 << 10;
     private static final int READ_MAX = 128 << 10;
@@ -43,7 +43,7 @@ final class SegmentReader {
 
     int at;
 
-    SegmentReader(RecordCodec codec, Segments segments, long asset, Tail tail) {
+    public SegmentReader(RecordCodec codec, Segments segments, long asset, Tail tail) {
         this.codec = codec;
         this.segments = segments;
         this.asset = asset;
@@ -54,7 +54,7 @@ final class SegmentReader {
     }
 
     /** Keeps what is read out of order in {@code shared}; to be called on the lane that owns it. */
-    void cache(ReadCache shared) {
+    public void cache(ReadCache shared) {
         cache = shared;
     }
 
@@ -181,7 +181,7 @@ final class SegmentReader {
     }
 
     /** Releases all buffers. */
-    void release() {
+    public void release() {
         buffer = new byte[0];
         recent.segment = null;
         recent.buffer = new byte[0];

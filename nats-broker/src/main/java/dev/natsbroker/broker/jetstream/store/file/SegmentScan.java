@@ -10,9 +10,9 @@ import java.nio.file.Path;
  * Reads all records of a segment file, whatever state it is in. A damaged record costs itself only: {@link RecordSearch} finds the next one.
  * Used by one thread.
  */
-final class SegmentScan {
+public final class SegmentScan {
     /** What is found, in the file's order. */
-    interface Visitor {
+    public interface Visitor {
         /** A message; its record is at {@code at} of {@code bytes} and at {@code offset} of the file. */
         void message(byte[] bytes, int at, int offset);
 
@@ -45,29 +45,29 @@ final class SegmentScan {
     }
 
     /** Reads the first {@code lengthMax} bytes of a file, or all if there are fewer. */
-    static SegmentScan read(Disk disk, Path path, long lengthMax) throws IOException {
+    public static SegmentScan read(Disk disk, Path path, long lengthMax) throws IOException {
         try (DiskFile file = disk.openExisting(path)) {
             return read(file, lengthMax);
         }
     }
 
     /** The same for a file that is open. */
-    static SegmentScan read(DiskFile file, long lengthMax) throws IOException {
+    public static SegmentScan read(DiskFile file, long lengthMax) throws IOException {
         int wanted = Math.toIntExact(Math.min(file.size(), Math.min(lengthMax, Disk.READ_BYTES_MAX)));
         byte[] bytes = new byte[wanted];
         return new SegmentScan(bytes, file.read(ByteBuffer.wrap(bytes), 0), wanted < lengthMax);
     }
 
     /** Reads records that are in memory. */
-    static SegmentScan of(byte[] bytes, int length) {
+    public static SegmentScan of(byte[] bytes, int length) {
         return new SegmentScan(bytes, length, false);
     }
 
-    byte[] bytes() {
+    public byte[] bytes() {
         return bytes;
     }
 
-    int length() {
+    public int length() {
         return length;
     }
 
@@ -77,7 +77,7 @@ final class SegmentScan {
      *
      * @return the offset after the last intact record
      */
-    int forEach(Visitor visitor, boolean complete) {
+    public int forEach(Visitor visitor, boolean complete) {
         int at = SegmentHeader.SIZE;
         int end = at;
         while (at < length) {

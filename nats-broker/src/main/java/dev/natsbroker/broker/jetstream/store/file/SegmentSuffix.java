@@ -12,13 +12,13 @@ import java.util.List;
  * What a stream's segments hold beyond its checkpoint. The journal has that as well, so that it is thrown away; only if the journal is damaged
  * it is put aside, in files {@code FIRST.rest}, and the records that the journal lacks are taken from there. Used by the thread that recovers.
  */
-final class SegmentSuffix {
+public final class SegmentSuffix {
     private final StoreContext context;
     private final Disk disk;
     private final boolean wanted;
 
     /** @param wanted whether the journal is damaged */
-    SegmentSuffix(StoreContext context, boolean wanted) {
+    public SegmentSuffix(StoreContext context, boolean wanted) {
         this.context = context;
         this.disk = context.disk();
         this.wanted = wanted;
@@ -62,7 +62,7 @@ final class SegmentSuffix {
     }
 
     /** The files, oldest first. */
-    List<Path> files() throws IOException {
+    public List<Path> files() throws IOException {
         List<Path> files = new ArrayList<>();
         for (Path path : disk.list(context.files().messages())) {
             if (StreamFiles.isRest(path)) {
@@ -73,7 +73,7 @@ final class SegmentSuffix {
     }
 
     /** Shows the intact records of all files, each in its order; nothing if the journal is whole. */
-    void forEach(SegmentScan.Visitor visitor) throws IOException {
+    public void forEach(SegmentScan.Visitor visitor) throws IOException {
         if (wanted) {
             for (Path path : files()) {
                 SegmentScan.read(disk, path, Integer.MAX_VALUE).forEach(visitor, false);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>On a full disk the tail stays in memory, and appends are rejected until it is written. Any other failure is final.
  */
-final class SegmentWriter {
+public final class SegmentWriter {
     /** A gap that is longer starts a new segment instead of array elements without messages. */
     static final int GAP_MAX = 1024;
 
@@ -45,7 +45,7 @@ final class SegmentWriter {
     /** Whether its full tail waits there for the end of the batch. */
     private boolean isPostponed;
 
-    SegmentWriter(
+    public SegmentWriter(
             StoreContext context,
             int segmentBytes,
             StoreHealth health,
@@ -65,7 +65,7 @@ final class SegmentWriter {
     }
 
     /** Counts the unwritten bytes towards the limit that the streams of the lane share. */
-    void share(UnwrittenTails tails) {
+    public void share(UnwrittenTails tails) {
         shared = tails;
         count();
     }
@@ -86,13 +86,13 @@ final class SegmentWriter {
     }
 
     /** Flushes because the lane is over its limit. */
-    void writeShared() {
+    public void writeShared() {
         isQueued = false;
         flushIfPossible();
         count();
     }
 
-    boolean isFull() {
+    public boolean isFull() {
         return full;
     }
 
@@ -137,7 +137,7 @@ final class SegmentWriter {
     }
 
     /** Releases the buffer if it is empty. */
-    void release() {
+    public void release() {
         if (tail.length == 0) {
             tail.release();
         }
@@ -259,7 +259,7 @@ final class SegmentWriter {
     }
 
     /** Makes sure that the newest segment begins after {@code sequence}, so that the files before it stay as they are. */
-    void sealUpTo(long sequence) {
+    public void sealUpTo(long sequence) {
         Segment newest = segments.newest();
         if (newest == null || newest.first <= sequence) {
             roll(totals.last() + 1);
@@ -328,7 +328,7 @@ final class SegmentWriter {
     }
 
     /** Writes the tail unless there is no space, or the store has failed or does so now. */
-    void flushIfPossible() {
+    public void flushIfPossible() {
         try {
             flush();
         } catch (DiskFullException e) {
@@ -340,7 +340,7 @@ final class SegmentWriter {
     }
 
     /** Writes everything that is buffered. */
-    void flush() throws DiskFullException {
+    public void flush() throws DiskFullException {
         health.ensureAlive();
         appendDeletes();
         Segment newest = segments.newest();

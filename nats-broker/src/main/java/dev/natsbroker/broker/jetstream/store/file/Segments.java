@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The segments of a stream in the order of their sequences, with the files and indexes that are open. Owned by the stream's lane. */
-final class Segments {
+public final class Segments {
     /** The subjects of a segment stay in memory if there are no more than that. */
     private static final int RESIDENT_SUBJECTS = 512;
 
@@ -25,7 +25,8 @@ final class Segments {
     private long clock;
     private int latest;
 
-    Segments(StoreContext context, StoreHealth health, DamageLog damage, SubjectTable table, long indexBytesMax) {
+    public Segments(
+            StoreContext context, StoreHealth health, DamageLog damage, SubjectTable table, long indexBytesMax) {
         this.context = context;
         this.health = health;
         this.damage = damage;
@@ -244,7 +245,7 @@ final class Segments {
     }
 
     /** Closes what was not used since a while: cold segments need no memory and no open file. */
-    void releaseAll() {
+    public void releaseAll() {
         list.forEach(segment -> {
             if (segment.sealed && segment.indexed && !segment.pinned) {
                 release(segment);
@@ -253,13 +254,13 @@ final class Segments {
     }
 
     /** The files are gone: nothing is found from now on. */
-    void forgetAll() {
+    public void forgetAll() {
         close();
         list.clear();
         latest = 0;
     }
 
-    void close() {
+    public void close() {
         list.forEach(this::closeFile);
         list.forEach(segment -> segment.index = null);
     }
@@ -298,7 +299,7 @@ final class Segments {
     }
 
     /** The first live sequence at or after {@code from}, or 0. */
-    long nextLive(long from) {
+    public long nextLive(long from) {
         for (int i = numberOf(from); i < list.size(); i++) {
             long found = list.get(i).nextLive(from);
             if (found != 0) {
@@ -321,7 +322,7 @@ final class Segments {
     }
 
     /** The first sequence after a live one that is not live; last + 1 if there is none. */
-    long nextGap(long live) {
+    public long nextGap(long live) {
         long sequence = live;
         for (int i = numberOf(live); i < list.size(); i++) {
             Segment segment = list.get(i);
@@ -339,18 +340,18 @@ final class Segments {
     }
 
     /** Whether there is a message with this sequence. */
-    boolean has(long sequence) {
+    public boolean has(long sequence) {
         return live(sequence) != null;
     }
 
     /** The newest segment as far as it is written; all zeros if there is none. */
-    SegmentEntry newestEntry() {
+    public SegmentEntry newestEntry() {
         Segment newest = newest();
         return newest == null ? new SegmentEntry(0, 0, 0, 0, 0, false, false) : newest.entry(newest.indexed);
     }
 
     /** The segments for an export. Only those whose files are final count as indexed. */
-    List<SegmentEntry> exportEntries() {
+    public List<SegmentEntry> exportEntries() {
         return list.stream()
                 .filter(each -> each.written > 0)
                 .map(each -> each.entry(each.sealed && each.indexed && !each.unforced && each != newest()))

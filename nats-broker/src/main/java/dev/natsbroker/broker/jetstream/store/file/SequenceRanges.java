@@ -7,7 +7,7 @@ import java.util.Arrays;
  * Ranges of sequences, gathered and then written as a list: for each, in rising order, the distance of its start from the end of the
  * one before and its length less one, both as LEB128 varints. Owned by one thread.
  */
-final class SequenceRanges {
+public final class SequenceRanges {
     private static final int VARINT_MAX = 10;
 
     /** From and to of each range, in the order in which they came. */
@@ -15,23 +15,23 @@ final class SequenceRanges {
 
     private int used;
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return used == 0;
     }
 
     /** The number of ranges. */
-    int size() {
+    public int size() {
         return used / 2;
     }
 
-    void clear() {
+    public void clear() {
         used = 0;
         if (bounds.length > 1 << 12) {
             bounds = new long[0];
         }
     }
 
-    void add(long from, long to) {
+    public void add(long from, long to) {
         if (used > 0 && bounds[used - 1] + 1 == from) {
             bounds[used - 1] = to;
             return;
@@ -43,7 +43,7 @@ final class SequenceRanges {
         bounds[used++] = to;
     }
 
-    void forEach(RangeVisitor visitor) {
+    public void forEach(RangeVisitor visitor) {
         for (int i = 0; i < used; i += 2) {
             visitor.range(bounds[i], bounds[i + 1]);
         }
@@ -53,7 +53,7 @@ final class SequenceRanges {
      * Sorts the ranges and joins those that touch or overlap. There may be hundreds of thousands, in a few rising runs, and a lane waits: so
      * beginnings and ends are sorted apart from each other, as plain numbers. Where as many ranges have ended as have begun, there is a gap.
      */
-    void normalize() {
+    public void normalize() {
         if (isRising()) {
             return;
         }
@@ -87,12 +87,12 @@ final class SequenceRanges {
     }
 
     /** The most bytes that {@link #encode} writes. */
-    int encodedMax() {
+    public int encodedMax() {
         return used * VARINT_MAX;
     }
 
     /** Writes the list, which has to be normalized; returns the position after it. */
-    int encode(byte[] target, int at) {
+    public int encode(byte[] target, int at) {
         long before = 0;
         int position = at;
         for (int i = 0; i < used; i += 2) {
@@ -115,7 +115,7 @@ final class SequenceRanges {
     }
 
     /** Adds the ranges of a written list; returns whether it was well-formed. */
-    boolean addEncoded(byte[] bytes, int from, int end) {
+    public boolean addEncoded(byte[] bytes, int from, int end) {
         long before = 0;
         int position = from;
         while (position < end) {

@@ -10,17 +10,17 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /** A set of sequences, kept as ranges that neither touch nor overlap. Owned by one thread. */
-final class SequenceSet {
+public final class SequenceSet {
     private final TreeMap<Long, Long> ranges = new TreeMap<>();
     private long count;
 
     /** How many there are. */
-    long count() {
+    public long count() {
         return count;
     }
 
     /** Adds a range, {@code to} inclusive; returns how many of it are new. */
-    long add(long from, long to) {
+    public long add(long from, long to) {
         if (to < from) {
             return 0;
         }
@@ -42,7 +42,7 @@ final class SequenceSet {
     }
 
     /** Takes a range out, {@code to} inclusive; returns how many of it were there. */
-    long remove(long from, long to) {
+    public long remove(long from, long to) {
         long before = count;
         Map.Entry<Long, Long> last = ranges.floorEntry(to);
         while (last != null && last.getValue() >= from) {
@@ -64,12 +64,12 @@ final class SequenceSet {
         }
     }
 
-    boolean contains(long sequence) {
+    public boolean contains(long sequence) {
         return sequence == next(sequence);
     }
 
     /** The lowest one at or after {@code from}, or 0. */
-    long next(long from) {
+    public long next(long from) {
         Map.Entry<Long, Long> around = ranges.floorEntry(from);
         if (around != null && around.getValue() >= from) {
             return from;
@@ -78,12 +78,12 @@ final class SequenceSet {
     }
 
     /** The end of the range that holds {@code sequence}. */
-    long endOf(long sequence) {
+    public long endOf(long sequence) {
         return ranges.floorEntry(sequence).getValue();
     }
 
     /** Writes the length in bytes as u32, and the ranges as in a record of deletes. */
-    byte[] encode() {
+    public byte[] encode() {
         SequenceRanges list = new SequenceRanges();
         ranges.forEach(list::add);
         byte[] bytes = new byte[Integer.BYTES + list.encodedMax()];
@@ -93,7 +93,7 @@ final class SequenceSet {
     }
 
     /** Reads what {@link #encode} has written, from a little-endian buffer. */
-    static SequenceSet decode(ByteBuffer source) {
+    public static SequenceSet decode(ByteBuffer source) {
         byte[] bytes = Bytes.takeSized(source);
         SequenceRanges list = new SequenceRanges();
         if (!list.addEncoded(bytes, 0, bytes.length)) {
@@ -104,12 +104,12 @@ final class SequenceSet {
         return set;
     }
 
-    void forEach(RangeVisitor visitor) {
+    public void forEach(RangeVisitor visitor) {
         ranges.forEach(visitor::range);
     }
 
     /** Shows the ranges within {@code from} and {@code to}, rising. */
-    void forEach(long from, long to, RangeVisitor visitor) {
+    public void forEach(long from, long to, RangeVisitor visitor) {
         Long first = ranges.floorKey(from);
         for (Map.Entry<Long, Long> range :
                 ranges.tailMap(first == null ? from : first, true).entrySet()) {
@@ -123,7 +123,7 @@ final class SequenceSet {
     }
 
     /** The lowest {@code most} sequences. */
-    List<Long> list(int most) {
+    public List<Long> list(int most) {
         List<Long> list = new ArrayList<>();
         for (Map.Entry<Long, Long> range : ranges.entrySet()) {
             for (long sequence = range.getKey(); sequence <= range.getValue(); sequence++) {

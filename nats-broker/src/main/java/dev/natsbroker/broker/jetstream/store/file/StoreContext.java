@@ -11,15 +11,15 @@ import dev.natsbroker.broker.jetstream.journal.CommandLog;
  * @param files the paths of the stream's files
  * @param asset the stream's id in the log and in the headers of its files
  */
-record StoreContext(Disk disk, CommandLog log, StreamFiles files, long asset) {
+public record StoreContext(Disk disk, CommandLog log, StreamFiles files, long asset) {
 
     /** Whether other servers store the same stream, so that damage can be repaired. */
-    boolean hasReplicas() {
+    public boolean hasReplicas() {
         return log.hasReplicas();
     }
 
     /** Whether a segment with this asset id belongs to the stream. An imported store keeps the segments of earlier ones. */
-    boolean owns(long id) {
+    public boolean owns(long id) {
         return id == asset || id < asset && (hasReplicas() || disk.exists(files.imported()));
     }
 }

@@ -5,17 +5,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Whether a store has failed or was deleted. Both are final. Thread-safe: the sync thread reports failures, too. */
-final class StoreHealth {
+public final class StoreHealth {
     private final StoreContext context;
     private volatile @Nullable Throwable failure;
     private volatile boolean deleted;
 
-    StoreHealth(StoreContext context) {
+    public StoreHealth(StoreContext context) {
         this.context = context;
     }
 
     /** Stops all writing, and notifies the log unless the stream was deleted. The first cause is kept. */
-    void fail(Throwable cause) {
+    public void fail(Throwable cause) {
         if (failure == null) {
             failure = cause;
         }
@@ -25,13 +25,13 @@ final class StoreHealth {
     }
 
     /** Like {@link #fail}; returns the exception for the caller to throw. */
-    StoreFailedException failWith(Throwable cause) {
+    public StoreFailedException failWith(Throwable cause) {
         fail(cause);
         return rejection(Objects.requireNonNull(failure));
     }
 
     /** Throws if the store has failed. */
-    void ensureAlive() {
+    public void ensureAlive() {
         Throwable cause = failure;
         if (cause != null) {
             throw rejection(cause);
@@ -44,22 +44,22 @@ final class StoreHealth {
                 cause);
     }
 
-    boolean hasFailed() {
+    public boolean hasFailed() {
         return failure != null;
     }
 
     /** Whether the store or its log has failed. */
-    boolean rejectsChanges() {
+    public boolean rejectsChanges() {
         return hasFailed() || context.log().hasFailed();
     }
 
     /** Stops all writing without notifying the log: the paths may soon belong to another stream. */
-    void markDeleted() {
+    public void markDeleted() {
         deleted = true;
         fail(new IOException("The stream was deleted"));
     }
 
-    boolean isDeleted() {
+    public boolean isDeleted() {
         return deleted;
     }
 }

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
 /** How far a store has applied its log, and how much of that its checkpoints cover. Owned by the stream's lane. */
-final class StoreProgress {
+public final class StoreProgress {
     private static final long NOT_CHECKPOINTED = Long.MAX_VALUE;
 
     private long position;
@@ -11,92 +11,92 @@ final class StoreProgress {
     private boolean isInGroup;
     private boolean isDirty;
 
-    StoreProgress(long position) {
+    public StoreProgress(long position) {
         this.position = position;
     }
 
     /** The log position of the last change of the messages or the configuration. */
-    long position() {
+    public long position() {
         return position;
     }
 
     /** The number of the last checkpoint that was begun. */
-    long checkpointNumber() {
+    public long checkpointNumber() {
         return checkpointNumber;
     }
 
     /** The log position that this checkpoint covers. */
-    long checkpointPosition() {
+    public long checkpointPosition() {
         return checkpointPosition;
     }
 
     /** No message was erased after this log position. {@link Long#MAX_VALUE} until a checkpoint follows the last erasure. */
-    long erasedAt() {
+    public long erasedAt() {
         return erasedAt;
     }
 
     /** Whether an atomic group of changes has begun and not ended. */
-    boolean isInGroup() {
+    public boolean isInGroup() {
         return isInGroup;
     }
 
     /** Whether anything has changed since the last checkpoint. */
-    boolean isDirty() {
+    public boolean isDirty() {
         return isDirty;
     }
 
     /** Starts at the position of the checkpoint that was just loaded or created. */
-    void startAt(long checkpointed) {
+    public void startAt(long checkpointed) {
         position = checkpointed;
         checkpointPosition = checkpointed;
     }
 
     /** Makes sure that the next checkpoint gets a higher number than this one. */
-    void continueAfter(long number) {
+    public void continueAfter(long number) {
         checkpointNumber = Math.max(checkpointNumber, number);
     }
 
     /** A change was logged or replayed at this position. */
-    void advanceTo(long logged) {
+    public void advanceTo(long logged) {
         position = logged;
     }
 
-    void beginGroup() {
+    public void beginGroup() {
         isInGroup = true;
     }
 
-    void endGroup() {
+    public void endGroup() {
         isInGroup = false;
     }
 
-    void markDirty() {
+    public void markDirty() {
         isDirty = true;
     }
 
     /** Begins the next checkpoint, which covers the log up to {@code covered}, and all erasures so far. */
-    void beginCheckpoint(long covered) {
+    public void beginCheckpoint(long covered) {
         checkpointNumber++;
         checkpointPosition = covered;
         erasedAt = Math.min(erasedAt, covered);
     }
 
     /** A checkpoint has captured all changes. */
-    void markClean() {
+    public void markClean() {
         isDirty = false;
     }
 
     /** A message was erased; the next checkpoint overwrites it. */
-    void markErased() {
+    public void markErased() {
         erasedAt = NOT_CHECKPOINTED;
     }
 
     /** Messages may have been erased up to this log position. */
-    void erasedUpTo(long erased) {
+    public void erasedUpTo(long erased) {
         erasedAt = Math.max(erasedAt, erased);
     }
 
     /** Whether erased messages may still be in the files. */
-    boolean awaitsErasure(boolean isCheckpointing) {
+    public boolean awaitsErasure(boolean isCheckpointing) {
         return erasedAt == NOT_CHECKPOINTED || isCheckpointing && erasedAt > 0 && erasedAt >= checkpointPosition;
     }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Goes from the newest segment to the oldest: what is deleted in a segment, newer ones tell. Used by one thread, once.
  */
-final class StoreRecovery {
+public final class StoreRecovery {
     private final StoreContext context;
     private final Segments segments;
     private final SegmentWriter writer;
@@ -43,7 +43,7 @@ final class StoreRecovery {
     private long highestNumber;
     private boolean complete = true;
 
-    StoreRecovery(
+    public StoreRecovery(
             StoreContext context,
             Segments segments,
             SegmentWriter writer,
@@ -67,7 +67,7 @@ final class StoreRecovery {
     }
 
     /** Loads the segments that {@code checkpoint} names, or all if there is none. */
-    void load(@Nullable CheckpointFile checkpoint, FoundFiles found) throws IOException {
+    public void load(@Nullable CheckpointFile checkpoint, FoundFiles found) throws IOException {
         OrphanFiles leftovers = new OrphanFiles(context, damage, rest, found);
         leftovers.removeUnfinished();
         List<SegmentEntry> entries = checkpoint != null ? checkpoint.segments() : entriesOfFiles();
@@ -85,13 +85,12 @@ final class StoreRecovery {
     }
 
     /** See {@link OrphanFiles#cutAfter}. */
-    void cutAfter(FoundFiles found, Inventory.@Nullable Extent end) throws IOException {
+    public void cutAfter(FoundFiles found, Inventory.@Nullable Extent end) throws IOException {
         new OrphanFiles(context, damage, rest, found).cutAfter(end);
     }
 
     /** The last checkpoint, or null if there is none to be trusted. */
-    @Nullable
-    CheckpointFile readCheckpoint() throws IOException {
+    public @Nullable CheckpointFile readCheckpoint() throws IOException {
         try {
             return CheckpointFile.read(disk, context.files().checkpoint(), context.asset());
         } catch (DamagedFileException | NoSuchFileException e) {

@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
  * The description of a stream, which lies in {@code stream.meta} and once more in {@code stream.copy}: without it nothing of the stream can be
  * served. Owned by the stream's lane.
  */
-final class StreamDescription {
+public final class StreamDescription {
     private final StreamFiles files;
     private final @Nullable String problem;
     private StreamFile file;
     /** Whether one of the files is missing, damaged or outdated. */
     private boolean dirty;
 
-    StreamDescription(StreamFiles files, StreamFile file, @Nullable String problem, boolean dirty) {
+    public StreamDescription(StreamFiles files, StreamFile file, @Nullable String problem, boolean dirty) {
         this.files = files;
         this.file = file;
         this.problem = problem;
@@ -28,7 +28,7 @@ final class StreamDescription {
      *
      * @throws UnreadableStoreException if that is nowhere; nothing is changed
      */
-    static StreamDescription read(Disk disk, StreamFiles files) throws IOException {
+    public static StreamDescription read(Disk disk, StreamFiles files) throws IOException {
         StreamFile copy = readCopy(disk, files);
         try {
             StreamFile file = StreamFile.read(disk, files.directory(), files.meta());
@@ -51,21 +51,20 @@ final class StreamDescription {
     }
 
     /** What was wrong with the first file, or null. */
-    @Nullable
-    String problem() {
+    public @Nullable String problem() {
         return problem;
     }
 
-    StreamFile get() {
+    public StreamFile get() {
         return file;
     }
 
-    boolean isDirty() {
+    public boolean isDirty() {
         return dirty;
     }
 
     /** Replaces the configuration, which stands in the journal at {@code position}; false if a later one is here already. */
-    boolean update(byte[] meta, long position) {
+    public boolean update(byte[] meta, long position) {
         if (position <= file.position()) {
             return false;
         }
@@ -74,13 +73,13 @@ final class StreamDescription {
     }
 
     /** The same whatever is here. */
-    void replace(byte[] meta, long position) {
+    public void replace(byte[] meta, long position) {
         file = new StreamFile(file.asset(), position, file.name(), meta);
         dirty = true;
     }
 
     /** Writes the copy for a new stream. Nobody waits for it: the original is durable, and the next start makes what is missing. */
-    void copy(Disk disk) {
+    public void copy(Disk disk) {
         try {
             FileFrame.writeCopy(disk, files.metaCopy(), file.encode());
         } catch (IOException e) {
@@ -89,7 +88,7 @@ final class StreamDescription {
     }
 
     /** Both files if the description has changed; {@link #giveBack} if they were not written. */
-    List<NewFile> capture() {
+    public List<NewFile> capture() {
         if (!dirty) {
             return List.of();
         }
@@ -98,7 +97,7 @@ final class StreamDescription {
         return List.of(new NewFile(files.meta(), bytes), new NewFile(files.metaCopy(), bytes));
     }
 
-    void giveBack(List<NewFile> captured) {
+    public void giveBack(List<NewFile> captured) {
         dirty |= !captured.isEmpty();
     }
 }

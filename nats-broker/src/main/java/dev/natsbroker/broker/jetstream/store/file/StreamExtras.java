@@ -8,7 +8,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** The message ids and the note of a stream. Their changes are logged like all others. Owned by the stream's lane. */
-final class StreamExtras {
+public final class StreamExtras {
     private final IdFiles ids;
     private final StoreContext context;
     private final StoreHealth health;
@@ -19,7 +19,7 @@ final class StreamExtras {
     private byte[] note = {};
     private boolean noteDirty;
 
-    StreamExtras(
+    public StreamExtras(
             StoreContext context,
             StoreHealth health,
             JournalEntries entries,
@@ -40,7 +40,7 @@ final class StreamExtras {
      *
      * @param checkpointed whether that is known; else the newest files count
      */
-    void load(FoundFiles found, boolean checkpointed) throws IOException {
+    public void load(FoundFiles found, boolean checkpointed) throws IOException {
         Disk disk = context.disk();
         long highest = ids.load(disk, found.messages(), checkpointed ? progress.checkpointNumber() : Long.MAX_VALUE);
         if (!checkpointed) {
@@ -61,7 +61,7 @@ final class StreamExtras {
     }
 
     /** Takes what an entry of the journal says of ids and notes; returns whether that was all that it says. */
-    boolean replay(byte type, byte[] bytes, int offset, int length) {
+    public boolean replay(byte type, byte[] bytes, int offset, int length) {
         boolean takesIds = !missing.lacks(RepairPart.IDS); // else older ones have to come first
         if (type == JournalEntries.APPEND && takesIds) {
             ids.replay(bytes, offset);
@@ -74,32 +74,31 @@ final class StreamExtras {
         return type == JournalEntries.MESSAGE_ID || type == JournalEntries.NOTE;
     }
 
-    void logId(byte[] id, int offset, int length, long sequence, long date) {
+    public void logId(byte[] id, int offset, int length, long sequence, long date) {
         health.ensureAlive();
         entries.messageId(id, offset, length, sequence, date);
         progress.markDirty();
     }
 
-    void note(byte[] bytes) {
+    public void note(byte[] bytes) {
         health.ensureAlive();
         entries.note(bytes);
         take(bytes.clone());
     }
 
     /** Replaces the note without logging that. */
-    void take(byte[] bytes) {
+    public void take(byte[] bytes) {
         note = bytes;
         noteDirty = true;
         progress.markDirty();
     }
 
-    byte[] note() {
+    public byte[] note() {
         return note.clone();
     }
 
     /** The file of the note if that has changed; {@link #giveBackNote} if it was not written. */
-    @Nullable
-    NewFile captureNote() {
+    public @Nullable NewFile captureNote() {
         if (!noteDirty) {
             return null;
         }
@@ -108,11 +107,11 @@ final class StreamExtras {
         return file;
     }
 
-    void giveBackNote() {
+    public void giveBackNote() {
         noteDirty = true;
     }
 
-    IdFiles ids() {
+    public IdFiles ids() {
         return ids;
     }
 }

@@ -23,7 +23,7 @@ import java.nio.file.Path;
 public record StreamFile(long asset, long position, String name, byte[] meta) {
     private static final int FIXED = 16;
 
-    byte[] encode() {
+    public byte[] encode() {
         byte[] nameBytes = name.getBytes(StandardCharsets.UTF_8);
         byte[] bytes = FileFrame.allocate(FileFrame.STREAM, asset, FIXED + nameBytes.length + meta.length);
         new FileFrame(FileFrame.STREAM, asset, bytes)
@@ -42,7 +42,7 @@ public record StreamFile(long asset, long position, String name, byte[] meta) {
      * @param path where it lies there
      * @throws UnreadableStoreException if there is none, or none that this version can read; nothing is changed
      */
-    static StreamFile read(Disk disk, Path directory, Path path) throws IOException {
+    public static StreamFile read(Disk disk, Path directory, Path path) throws IOException {
         try {
             FileFrame frame = FileFrame.read(disk, path, FileFrame.STREAM);
             ByteBuffer body = frame.body();

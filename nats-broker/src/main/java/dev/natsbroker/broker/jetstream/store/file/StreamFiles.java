@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param directory the stream's directory
  */
-record StreamFiles(Path directory) {
+public record StreamFiles(Path directory) {
     private static final Pattern SEGMENT = Pattern.compile("(\\d{20})(?:\\.(\\d{1,9}))?\\.seg");
     private static final Pattern INDEX = Pattern.compile("(\\d{20})(?:\\.(\\d{1,9}))?\\.idx");
     private static final Pattern IDS = Pattern.compile("(\\d{1,18})\\.(\\d{1,18})\\.ids");
@@ -40,95 +40,94 @@ record StreamFiles(Path directory) {
     private static final int SEQUENCE_DIGITS = 20;
 
     /** The first sequence and the generation that a segment's name tells. */
-    record SegmentName(long first, int generation) {}
+    public record SegmentName(long first, int generation) {}
 
     /** The part of the message ids and the checkpoint that wrote it, which a file's name tells. */
-    record PartName(long part, long checkpoint) {}
+    public record PartName(long part, long checkpoint) {}
 
-    Path meta() {
+    public Path meta() {
         return directory.resolve("stream.meta");
     }
 
     /** What stands in {@link #meta}, for the day on which that is damaged. */
-    Path metaCopy() {
+    public Path metaCopy() {
         return directory.resolve("stream.copy");
     }
 
-    Path checkpoint() {
+    public Path checkpoint() {
         return directory.resolve("checkpoint");
     }
 
-    Path note() {
+    public Path note() {
         return directory.resolve("clock");
     }
 
     /** Is there if the store has begun as a {@link StoreExport}. */
-    Path imported() {
+    public Path imported() {
         return directory.resolve("imported");
     }
 
-    Path lost() {
+    public Path lost() {
         return directory.resolve("lost");
     }
 
     /** What the newest segment tells of deletions, for the day on which that is damaged. */
-    Path deletions() {
+    public Path deletions() {
         return directory.resolve("deletions.copy");
     }
 
-    Path messages() {
+    public Path messages() {
         return directory.resolve("msgs");
     }
 
-    Path consumers() {
+    public Path consumers() {
         return directory.resolve("consumers");
     }
 
-    Path consumer(String name) {
+    public Path consumer(String name) {
         return consumers().resolve(StoreNames.encode(name) + STATE);
     }
 
     /** What stands in a consumer's file, for the day on which that is damaged. */
-    Path consumerCopy(Path state) {
+    public Path consumerCopy(Path state) {
         String name = String.valueOf(state.getFileName());
         return consumers().resolve(name.substring(0, name.length() - STATE.length()) + COPY);
     }
 
     /** The consumer's file that goes with a copy, or null if it is none. */
-    @Nullable
-    Path consumerOfCopy(Path copy) {
+    public @Nullable Path consumerOfCopy(Path copy) {
         String name = String.valueOf(copy.getFileName());
         return name.endsWith(COPY)
                 ? consumers().resolve(name.substring(0, name.length() - COPY.length()) + STATE)
                 : null;
     }
 
-    static boolean isConsumer(Path path) {
+    public static boolean isConsumer(Path path) {
         return path.toString().endsWith(STATE);
     }
 
-    Path segment(long first, int generation) {
+    public Path segment(long first, int generation) {
         return messages().resolve(base(first, generation) + ".seg");
     }
 
-    Path index(long first, int generation) {
+    public Path index(long first, int generation) {
         return messages().resolve(base(first, generation) + ".idx");
     }
 
     /** What segments held beyond the checkpoint, while a recovery with a damaged journal runs. */
-    Path rest(long first) {
+    public Path rest(long first) {
         return messages().resolve(base(first, 0) + REST);
     }
 
-    static boolean isRest(Path path) {
+    public static boolean isRest(Path path) {
         return path.toString().endsWith(REST);
     }
 
-    Path ids(long part, long checkpoint) {
+    public Path ids(long part, long checkpoint) {
         return messages().resolve(part + "." + checkpoint + ".ids");
     }
 
-    static @Nullable PartName idsName(Path path) {
+    public static @Nullable PartName idsName(Path path) {
         if (!path.toString().endsWith(".ids")) {
             return null;
         }
@@ -144,11 +143,11 @@ record StreamFiles(Path directory) {
         return generation == 0 ? base : base + "." + generation;
     }
 
-    static @Nullable SegmentName segmentName(Path path) {
+    public static @Nullable SegmentName segmentName(Path path) {
         return name(SEGMENT, path);
     }
 
-    static @Nullable SegmentName indexName(Path path) {
+    public static @Nullable SegmentName indexName(Path path) {
         return name(INDEX, path);
     }
 
@@ -166,16 +165,16 @@ record StreamFiles(Path directory) {
         }
     }
 
-    Path trash(long asset) {
+    public Path trash(long asset) {
         return directory.resolveSibling(TRASH + asset);
     }
 
-    static boolean isTrash(Path path) {
+    public static boolean isTrash(Path path) {
         return String.valueOf(path.getFileName()).startsWith(TRASH);
     }
 
     /** Makes the names of all files survive a loss of power. */
-    void sync(Disk disk) throws IOException {
+    public void sync(Disk disk) throws IOException {
         disk.syncDirectory(messages());
         disk.syncDirectory(consumers());
         disk.syncDirectory(directory());

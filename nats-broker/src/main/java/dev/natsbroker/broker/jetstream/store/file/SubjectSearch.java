@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The first sequence of a subject in the {@link SubjectTable} is a lower bound: when the first message of a subject is removed, the
  * next is not looked for until somebody asks.
  */
-final class SubjectSearch {
+public final class SubjectSearch {
     /** So many subjects are few. */
     private static final int FEW = 8;
     /** So many entries are looked at before all subjects are compared with a new filter. */
@@ -33,13 +33,13 @@ final class SubjectSearch {
     private int matchedSubjects;
     private int matchedCount;
 
-    SubjectSearch(SubjectTable table, Segments segments, MessageTotals totals) {
+    public SubjectSearch(SubjectTable table, Segments segments, MessageTotals totals) {
         this.table = table;
         this.segments = segments;
         this.totals = totals;
     }
 
-    long next(SubjectFilter filter, long fromSequence) {
+    public long next(SubjectFilter filter, long fromSequence) {
         long from = Math.max(fromSequence, Math.max(1, totals.first()));
         if (totals.messages() == 0 || from > totals.last()) {
             return 0;
@@ -200,7 +200,7 @@ final class SubjectSearch {
         return matchedCount;
     }
 
-    long previous(SubjectFilter filter, long upToSequence) {
+    public long previous(SubjectFilter filter, long upToSequence) {
         long upTo = Math.min(upToSequence, totals.last());
         if (totals.messages() == 0 || upTo < totals.first()) {
             return 0;
@@ -255,7 +255,7 @@ final class SubjectSearch {
         return 0;
     }
 
-    long count(SubjectFilter filter, long fromSequence) {
+    public long count(SubjectFilter filter, long fromSequence) {
         if (fromSequence > totals.last() || totals.messages() == 0) {
             return 0;
         }
@@ -354,24 +354,24 @@ final class SubjectSearch {
     }
 
     /** The first sequence of a subject, or 0. */
-    long firstOf(byte[] subject, int offset, int length) {
+    public long firstOf(byte[] subject, int offset, int length) {
         int id = table.find(subject, offset, length);
         return id == SubjectTable.NONE ? 0 : firstOf(id);
     }
 
     /** The last sequence of a subject, or 0. */
-    long lastOf(byte[] subject, int offset, int length) {
+    public long lastOf(byte[] subject, int offset, int length) {
         int id = table.find(subject, offset, length);
         return id == SubjectTable.NONE ? 0 : table.last(id);
     }
 
-    long countOf(byte[] subject, int offset, int length) {
+    public long countOf(byte[] subject, int offset, int length) {
         int id = table.find(subject, offset, length);
         return id == SubjectTable.NONE ? 0 : table.count(id);
     }
 
     /** Visits the matching subjects with their exact first sequences. */
-    void subjects(SubjectFilter filter, SubjectTotals visitor) {
+    public void subjects(SubjectFilter filter, SubjectTotals visitor) {
         table.forEach(
                 filter,
                 (subject, offset, length, count, first, last) -> visitor.subject(

@@ -6,7 +6,7 @@ import java.util.Arrays;
  * The records at the end of the newest segment that are not in its file yet, or not as a whole. Allocated when needed, released when idle.
  * Owned by the stream's lane.
  */
-final class Tail {
+public final class Tail {
     private static final byte[] NOTHING = {};
 
     /** A tail whose write is postponed grows to so many times its usual size. */
@@ -30,7 +30,7 @@ final class Tail {
      *
      * @param usual how much is gathered before it is written, in bytes
      */
-    Tail(int usual) {
+    public Tail(int usual) {
         this.usual = usual;
     }
 

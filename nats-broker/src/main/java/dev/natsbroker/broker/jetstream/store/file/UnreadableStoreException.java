@@ -35,7 +35,7 @@ public final class UnreadableStoreException extends RuntimeException {
     }
 
     /** Whether everything is intact, but of a version that this code does not know. */
-    boolean isOfAnotherVersion() {
+    public boolean isOfAnotherVersion() {
         return ofAnotherVersion;
     }
 }
