@@ -92,7 +92,15 @@ final class PackageTable {
         row("jetstream.rules", "jetstream.model", "json", "subject", "runtime", "text");
         row("jetstream.journal", "disk", "runtime");
         jetStreamRow("jetstream.store", "jetstream.journal", "jetstream.model");
-        jetStreamRow("jetstream.store.file", "jetstream.store", "jetstream.journal", "jetstream.model");
+        jetStreamRow("jetstream.store.file.format", "jetstream.store");
+        fileStoreRow("jetstream.store.file.state");
+        fileStoreRow("jetstream.store.file.metadata", "jetstream.store.file.state");
+        fileStoreRow("jetstream.store.file.segment", "jetstream.store.file.state");
+        fileStoreRow(
+                "jetstream.store.file",
+                "jetstream.store.file.segment",
+                "jetstream.store.file.metadata",
+                "jetstream.store.file.state");
         jetStreamRow("jetstream.store.memory", "jetstream.store", "jetstream.model");
         jetStreamRow("jetstream.stream.message", "jetstream.store", "jetstream.model");
         streamRow("jetstream.stream.core");
@@ -123,6 +131,9 @@ final class PackageTable {
                         "jetstream.stream",
                         "jetstream.consumer",
                         "jetstream.store.file",
+                        "jetstream.store.file.format",
+                        "jetstream.store.file.metadata",
+                        "jetstream.store.file.segment",
                         "jetstream.store.memory",
                         "account",
                         "routing"));
@@ -131,6 +142,7 @@ final class PackageTable {
         replicaRow(
                 "jetstream.group",
                 "jetstream.store.file",
+                "jetstream.store.file.format",
                 "jetstream.stream",
                 "jetstream.stream.core",
                 "jetstream.stream.read");
@@ -247,6 +259,18 @@ final class PackageTable {
         Set<String> row = new LinkedHashSet<>(Arrays.asList(allowed));
         row.addAll(List.of("json", "disk", "lane", "events", "config", "message", "subject", "runtime", "text"));
         ALLOWED.put(name, row);
+    }
+
+    /** What the parts of the file store may use. */
+    private static void fileStoreRow(String name, String... allowed) {
+        jetStreamRow(
+                name,
+                with(
+                        allowed,
+                        "jetstream.store.file.format",
+                        "jetstream.store",
+                        "jetstream.journal",
+                        "jetstream.model"));
     }
 
     /** Monitoring looks at everything, and nobody depends on it. */

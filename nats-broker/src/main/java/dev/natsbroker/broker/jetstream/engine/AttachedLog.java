@@ -7,7 +7,7 @@ import dev.natsbroker.broker.jetstream.engine.storage.LaneResources;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.journal.SharedLog;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
-import dev.natsbroker.broker.jetstream.store.file.UnwrittenTails;
+import dev.natsbroker.broker.jetstream.store.file.segment.UnwrittenTails;
 import dev.natsbroker.broker.jetstream.stream.core.CommitQueue;
 
 /** A replicated log on a lane, with the answers that wait for it. Owned by the lane. */

@@ -25,7 +25,7 @@ import dev.natsbroker.broker.jetstream.journal.SpaceReserve;
 import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
-import dev.natsbroker.broker.jetstream.store.file.UnwrittenTails;
+import dev.natsbroker.broker.jetstream.store.file.segment.UnwrittenTails;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.LaneIntake;
 import dev.natsbroker.broker.runtime.BrokerClock;

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.jetstream.group;
 
 import dev.natsbroker.broker.jetstream.peer.Codec;
 import dev.natsbroker.broker.jetstream.replica.Manifest;
-import dev.natsbroker.broker.jetstream.store.file.Inventory;
+import dev.natsbroker.broker.jetstream.store.file.format.Inventory;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.jetstream.group;
 
-import dev.natsbroker.broker.jetstream.store.file.RepairPart;
 import dev.natsbroker.broker.jetstream.store.file.RepairRequest;
 import dev.natsbroker.broker.jetstream.store.file.StoreRepair;
+import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -7,7 +7,7 @@ import dev.natsbroker.broker.jetstream.replica.ImportedFolders;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreContext;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.store.file.StreamDirectories;
-import dev.natsbroker.broker.jetstream.store.file.UnreadableStoreException;
+import dev.natsbroker.broker.jetstream.store.file.format.UnreadableStoreException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.natsbroker.broker.jetstream.engine.disk;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
-import dev.natsbroker.broker.jetstream.store.file.StoreNames;
 import dev.natsbroker.broker.jetstream.store.file.StreamDirectories;
+import dev.natsbroker.broker.jetstream.store.file.format.StoreNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

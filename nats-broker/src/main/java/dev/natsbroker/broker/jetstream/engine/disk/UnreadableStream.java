@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.engine.disk;
 
-import dev.natsbroker.broker.jetstream.store.file.StoreNames;
+import dev.natsbroker.broker.jetstream.store.file.format.StoreNames;
 import java.nio.file.Path;
 
 /**

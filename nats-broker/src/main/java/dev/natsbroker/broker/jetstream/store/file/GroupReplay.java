@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
+import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,6 +1,12 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
+import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
+import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
+import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
+import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,6 +1,18 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
-import dev.natsbroker.broker.jetstream.store.file.CheckpointFile.SegmentEntry;
+import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile.SegmentEntry;
+import dev.natsbroker.broker.jetstream.store.file.format.Inventory;
+import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
+import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
+import dev.natsbroker.broker.jetstream.store.file.format.UnreadableStoreException;
+import dev.natsbroker.broker.jetstream.store.file.metadata.Consumers;
+import dev.natsbroker.broker.jetstream.store.file.metadata.StreamExtras;
+import dev.natsbroker.broker.jetstream.store.file.segment.MessageTotals;
+import dev.natsbroker.broker.jetstream.store.file.segment.SegmentWriter;
+import dev.natsbroker.broker.jetstream.store.file.segment.Segments;
+import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

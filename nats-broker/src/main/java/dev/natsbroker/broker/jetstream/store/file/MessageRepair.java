@@ -2,6 +2,18 @@ package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
+import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
+import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
+import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
+import dev.natsbroker.broker.jetstream.store.file.format.SequenceSet;
+import dev.natsbroker.broker.jetstream.store.file.segment.MessageChanges;
+import dev.natsbroker.broker.jetstream.store.file.segment.MessageRemoval;
+import dev.natsbroker.broker.jetstream.store.file.segment.MessageTotals;
+import dev.natsbroker.broker.jetstream.store.file.segment.SegmentPatches;
+import dev.natsbroker.broker.jetstream.store.file.segment.SegmentWriter;
+import dev.natsbroker.broker.jetstream.store.file.segment.Segments;
+import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
+import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
+import dev.natsbroker.broker.jetstream.store.file.format.SequenceSet;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

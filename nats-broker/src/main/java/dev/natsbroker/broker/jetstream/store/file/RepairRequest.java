@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
+import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
+
 /**
  * Asks another replica for a range of what this one lacks.
  *

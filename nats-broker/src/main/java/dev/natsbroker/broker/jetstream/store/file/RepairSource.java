@@ -1,6 +1,18 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.jetstream.store.DedupeTable;
+import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
+import dev.natsbroker.broker.jetstream.store.file.format.ConsumerFile;
+import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
+import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
+import dev.natsbroker.broker.jetstream.store.file.format.SequenceSet;
+import dev.natsbroker.broker.jetstream.store.file.metadata.Consumers;
+import dev.natsbroker.broker.jetstream.store.file.metadata.StreamDescription;
+import dev.natsbroker.broker.jetstream.store.file.metadata.StreamExtras;
+import dev.natsbroker.broker.jetstream.store.file.segment.MessageReading;
+import dev.natsbroker.broker.jetstream.store.file.segment.MessageTotals;
+import dev.natsbroker.broker.jetstream.store.file.segment.Segments;
+import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

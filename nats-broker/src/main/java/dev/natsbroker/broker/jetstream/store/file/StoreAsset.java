@@ -2,6 +2,11 @@ package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset.CheckpointWork;
+import dev.natsbroker.broker.jetstream.store.file.metadata.Consumers;
+import dev.natsbroker.broker.jetstream.store.file.segment.SegmentCapture;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
 import java.io.IOException;
 
 /** A {@link FileStreamStore} as its log sees it: what is replayed into it, and its part of each checkpoint. Owned by the stream's lane. */

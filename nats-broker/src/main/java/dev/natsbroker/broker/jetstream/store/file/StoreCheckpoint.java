@@ -2,6 +2,15 @@ package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFullException;
+import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile;
+import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
+import dev.natsbroker.broker.jetstream.store.file.format.NewFile;
+import dev.natsbroker.broker.jetstream.store.file.metadata.Consumers;
+import dev.natsbroker.broker.jetstream.store.file.metadata.IdFiles;
+import dev.natsbroker.broker.jetstream.store.file.segment.SegmentCheckpoint;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreFailedException;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,5 +1,11 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
+import dev.natsbroker.broker.jetstream.store.file.format.PayloadCompression;
+import dev.natsbroker.broker.jetstream.store.file.segment.SegmentReader;
+import dev.natsbroker.broker.jetstream.store.file.segment.SegmentWriter;
+import dev.natsbroker.broker.jetstream.store.file.segment.Segments;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
 import java.util.concurrent.Executor;
 
 /** Releases the memory and the files of a store that is idle, closed or deleted. Owned by the stream's lane. */

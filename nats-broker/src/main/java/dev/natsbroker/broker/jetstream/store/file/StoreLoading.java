@@ -1,6 +1,18 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile;
+import dev.natsbroker.broker.jetstream.store.file.format.FoundFiles;
+import dev.natsbroker.broker.jetstream.store.file.format.Inventory;
+import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
+import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
+import dev.natsbroker.broker.jetstream.store.file.metadata.Consumers;
+import dev.natsbroker.broker.jetstream.store.file.metadata.StreamDescription;
+import dev.natsbroker.broker.jetstream.store.file.metadata.StreamExtras;
+import dev.natsbroker.broker.jetstream.store.file.segment.StoreRecovery;
+import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

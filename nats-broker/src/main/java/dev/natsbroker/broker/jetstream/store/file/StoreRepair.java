@@ -1,5 +1,17 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
+import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
+import dev.natsbroker.broker.jetstream.store.file.format.ConsumerFile;
+import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
+import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
+import dev.natsbroker.broker.jetstream.store.file.format.SequenceSet;
+import dev.natsbroker.broker.jetstream.store.file.metadata.Consumers;
+import dev.natsbroker.broker.jetstream.store.file.metadata.StreamDescription;
+import dev.natsbroker.broker.jetstream.store.file.metadata.StreamExtras;
+import dev.natsbroker.broker.jetstream.store.file.segment.MessageChanges;
+import dev.natsbroker.broker.jetstream.store.file.segment.SegmentCapture;
+import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

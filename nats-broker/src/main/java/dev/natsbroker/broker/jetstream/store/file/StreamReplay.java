@@ -1,6 +1,19 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.jetstream.journal.JournalRecovery;
+import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
+import dev.natsbroker.broker.jetstream.store.file.format.SegmentHeader;
+import dev.natsbroker.broker.jetstream.store.file.format.SegmentScan;
+import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
+import dev.natsbroker.broker.jetstream.store.file.metadata.Consumers;
+import dev.natsbroker.broker.jetstream.store.file.metadata.StreamDescription;
+import dev.natsbroker.broker.jetstream.store.file.metadata.StreamExtras;
+import dev.natsbroker.broker.jetstream.store.file.segment.MessageChanges;
+import dev.natsbroker.broker.jetstream.store.file.segment.MessageTotals;
+import dev.natsbroker.broker.jetstream.store.file.segment.SegmentSuffix;
+import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
+import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
+import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
+
 /**
  * Entries from after the last block of a journal. They may be of a block whose header is lost, but also of one that found no space, or of
  * an older use of the file. So only messages count that are newer than all others, and a group only if it is whole and has nothing but

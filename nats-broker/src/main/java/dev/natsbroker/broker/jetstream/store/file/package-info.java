@@ -1,4 +1,4 @@
-/** Streams in files: segments of records, their indexes, checkpoints and recovery. The format is described in docs/store-format.md. */
+/** Streams in files: the store as its users see it, and its loading, replay, checkpoints and repair. The format is in docs/store-format.md. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.jetstream.store.file;

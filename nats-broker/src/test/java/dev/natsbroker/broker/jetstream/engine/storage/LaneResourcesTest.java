@@ -6,7 +6,7 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.AccountPublishers;
 import dev.natsbroker.broker.jetstream.engine.log.LaneLog;
 import dev.natsbroker.broker.jetstream.journal.MemoryLogs;
-import dev.natsbroker.broker.jetstream.store.file.UnwrittenTails;
+import dev.natsbroker.broker.jetstream.store.file.segment.UnwrittenTails;
 import dev.natsbroker.broker.jetstream.stream.LaneFixture;
 import dev.natsbroker.broker.jetstream.stream.core.CommitQueue;
 import dev.natsbroker.broker.jetstream.stream.core.StreamServices;

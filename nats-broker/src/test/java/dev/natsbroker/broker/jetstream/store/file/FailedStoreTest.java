@@ -9,6 +9,7 @@ import dev.natsbroker.broker.disk.LostWritesException;
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset.CheckpointWork;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.RemovalListener;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreFailedException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 

@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
+import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
+import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
+import dev.natsbroker.broker.jetstream.store.file.format.StoreNames;
+import dev.natsbroker.broker.jetstream.store.file.format.UnreadableStoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

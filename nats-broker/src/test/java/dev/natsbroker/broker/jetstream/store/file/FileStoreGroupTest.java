@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset.CheckpointWork;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
+import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
+import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

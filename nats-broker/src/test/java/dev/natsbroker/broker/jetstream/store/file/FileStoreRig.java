@@ -4,6 +4,7 @@ import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset.CheckpointWork;
 import dev.natsbroker.broker.jetstream.store.DurableState;
+import dev.natsbroker.broker.jetstream.store.file.segment.ReadCache;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

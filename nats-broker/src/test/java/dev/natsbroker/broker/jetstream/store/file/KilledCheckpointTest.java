@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.store.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.jetstream.store.NewMessage;
+import dev.natsbroker.broker.jetstream.store.file.format.Inventory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.jetstream.store.DedupeTable;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
+import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
+import dev.natsbroker.broker.jetstream.store.file.metadata.IdFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,0 +1,138 @@
+package dev.natsbroker.broker.jetstream.store.file.format;
+
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+
+/**
+ * Reads all records of a segment file, whatever state it is in. A damaged record costs itself only: {@link RecordSearch} finds the next one.
+ * Used by one thread.
+ */
+public final class SegmentScan {
+    /** What is found, in the file's order. */
+    public interface Visitor {
+        /** A message; its record is at {@code at} of {@code bytes} and at {@code offset} of the file. */
+        void message(byte[] bytes, int at, int offset);
+
+        /** Deleted sequences, known at the checkpoint with that number. */
+        void deletes(SequenceRanges ranges, long number);
+
+        /** The stream went on after {@code sequence} without storing anything. */
+        void skip(long sequence, long time);
+
+        /** Bytes that are no record; {@code sequence} is that of the one record which they were, -1 if there may have been others. */
+        void damaged(int offset, int bytes, long sequence);
+
+        /** A message that is overwritten in part: if it is deleted, its erasure was cut short. */
+        default void torn(int offset, int bytes, long sequence) {
+            damaged(offset, bytes, sequence);
+        }
+    }
+
+    private final RecordCodec codec = new RecordCodec();
+    private final byte[] bytes;
+    private final int length;
+    private final RecordSearch search;
+    /** The highest sequence of a message so far. */
+    private long last;
+
+    private SegmentScan(byte[] bytes, int length, boolean cut) {
+        this.bytes = bytes;
+        this.length = length;
+        this.search = new RecordSearch(codec, bytes, length, cut);
+    }
+
+    /** Reads the first {@code lengthMax} bytes of a file, or all if there are fewer. */
+    public static SegmentScan read(Disk disk, Path path, long lengthMax) throws IOException {
+        try (DiskFile file = disk.openExisting(path)) {
+            return read(file, lengthMax);
+        }
+    }
+
+    /** The same for a file that is open. */
+    public static SegmentScan read(DiskFile file, long lengthMax) throws IOException {
+        int wanted = Math.toIntExact(Math.min(file.size(), Math.min(lengthMax, Disk.READ_BYTES_MAX)));
+        byte[] bytes = new byte[wanted];
+        return new SegmentScan(bytes, file.read(ByteBuffer.wrap(bytes), 0), wanted < lengthMax);
+    }
+
+    /** Reads records that are in memory. */
+    public static SegmentScan of(byte[] bytes, int length) {
+        return new SegmentScan(bytes, length, false);
+    }
+
+    public byte[] bytes() {
+        return bytes;
+    }
+
+    public int length() {
+        return length;
+    }
+
+    /**
+     * Shows everything. What is not readable at the very end is shown as damaged only if {@code complete} says that the file should be
+     * intact up to there.
+     *
+     * @return the offset after the last intact record
+     */
+    public int forEach(Visitor visitor, boolean complete) {
+        int at = SegmentHeader.SIZE;
+        int end = at;
+        while (at < length) {
+            if (codec.isIntact(bytes, at, length)) {
+                show(visitor, at);
+                at += RecordCodec.length(bytes, at);
+                end = at;
+                continue;
+            }
+            int next = search.endOfDamage(at, last);
+            if (isTornErasure(at, next)) {
+                visitor.torn(at, next - at, RecordCodec.sequence(bytes, at));
+            } else if (next < length || complete) {
+                visitor.damaged(at, next - at, guess(at, next));
+            }
+            at = next;
+        }
+        return end;
+    }
+
+    private boolean isTornErasure(int at, int next) {
+        return isOneRecord(at, next) && codec.isTornErasure(bytes, at);
+    }
+
+    private boolean isOneRecord(int at, int next) {
+        return RecordCodec.isPlausible(bytes, at, length) && at + RecordCodec.length(bytes, at) == next;
+    }
+
+    private long guess(int at, int next) {
+        return isOneRecord(at, next) && RecordCodec.kind(bytes, at) == RecordCodec.MESSAGE
+                ? RecordCodec.sequence(bytes, at)
+                : -1;
+    }
+
+    private void show(Visitor visitor, int at) {
+        switch (RecordCodec.kind(bytes, at)) {
+            case RecordCodec.MESSAGE -> {
+                last = Math.max(last, RecordCodec.sequence(bytes, at));
+                visitor.message(bytes, at, at);
+            }
+            case RecordCodec.SKIP -> visitor.skip(RecordCodec.sequence(bytes, at), RecordCodec.time(bytes, at));
+            case RecordCodec.DELETES -> showDeletes(visitor, at);
+            default -> {
+                // an erased message is as good as none
+            }
+        }
+    }
+
+    private void showDeletes(Visitor visitor, int at) {
+        SequenceRanges ranges = new SequenceRanges();
+        int length = RecordCodec.length(bytes, at);
+        if (ranges.addEncoded(bytes, at + RecordCodec.HEADER, at + length)) {
+            visitor.deletes(ranges, RecordCodec.time(bytes, at));
+        } else {
+            visitor.damaged(at, length, -1);
+        }
+    }
+}

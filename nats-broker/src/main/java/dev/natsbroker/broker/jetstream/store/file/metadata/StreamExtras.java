@@ -1,0 +1,129 @@
+package dev.natsbroker.broker.jetstream.store.file.metadata;
+
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
+import dev.natsbroker.broker.jetstream.store.file.format.DamagedFileException;
+import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
+import dev.natsbroker.broker.jetstream.store.file.format.FoundFiles;
+import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
+import dev.natsbroker.broker.jetstream.store.file.format.NewFile;
+import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
+import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
+import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** The message ids and the note of a stream. Their changes are logged like all others. Owned by the stream's lane. */
+public final class StreamExtras {
+    private final IdFiles ids;
+    private final StoreContext context;
+    private final StoreHealth health;
+    private final JournalEntries entries;
+    private final StoreProgress progress;
+    private final DamageLog damage;
+    private final MissingData missing;
+    private byte[] note = {};
+    private boolean noteDirty;
+
+    public StreamExtras(
+            StoreContext context,
+            StoreHealth health,
+            JournalEntries entries,
+            StoreProgress progress,
+            DamageLog damage,
+            MissingData missing) {
+        this.context = context;
+        this.health = health;
+        this.entries = entries;
+        this.progress = progress;
+        this.damage = damage;
+        this.missing = missing;
+        this.ids = new IdFiles(context.files(), context.asset(), damage);
+    }
+
+    /**
+     * Reads what the last checkpoint has left.
+     *
+     * @param checkpointed whether that is known; else the newest files count
+     */
+    public void load(FoundFiles found, boolean checkpointed) throws IOException {
+        Disk disk = context.disk();
+        long highest = ids.load(disk, found.messages(), checkpointed ? progress.checkpointNumber() : Long.MAX_VALUE);
+        if (!checkpointed) {
+            progress.continueAfter(highest); // the next one has to be newer
+        }
+        Path path = context.files().note();
+        if (found.own().contains(path)) {
+            try {
+                FileFrame frame = FileFrame.read(disk, path, FileFrame.NOTE);
+                note = Arrays.copyOfRange(frame.bytes(), FileFrame.BODY, frame.end());
+            } catch (DamagedFileException | NoSuchFileException e) {
+                FileFrame.putAside(disk, path);
+                damage.report(
+                        RepairPart.DESCRIPTION,
+                        "Ages of messages may be wrong if the clock was set: " + e.getMessage());
+            }
+        }
+    }
+
+    /** Takes what an entry of the journal says of ids and notes; returns whether that was all that it says. */
+    public boolean replay(byte type, byte[] bytes, int offset, int length) {
+        boolean takesIds = !missing.lacks(RepairPart.IDS); // else older ones have to come first
+        if (type == JournalEntries.APPEND && takesIds) {
+            ids.replay(bytes, offset);
+        } else if (type == JournalEntries.MESSAGE_ID && takesIds) {
+            long sequence = Bytes.getLong(bytes, offset);
+            ids.replay(bytes, offset + 16, length - 16, sequence, Bytes.getLong(bytes, offset + 8));
+        } else if (type == JournalEntries.NOTE) {
+            take(Arrays.copyOfRange(bytes, offset, offset + length));
+        }
+        return type == JournalEntries.MESSAGE_ID || type == JournalEntries.NOTE;
+    }
+
+    public void logId(byte[] id, int offset, int length, long sequence, long date) {
+        health.ensureAlive();
+        entries.messageId(id, offset, length, sequence, date);
+        progress.markDirty();
+    }
+
+    public void note(byte[] bytes) {
+        health.ensureAlive();
+        entries.note(bytes);
+        take(bytes.clone());
+    }
+
+    /** Replaces the note without logging that. */
+    public void take(byte[] bytes) {
+        note = bytes;
+        noteDirty = true;
+        progress.markDirty();
+    }
+
+    public byte[] note() {
+        return note.clone();
+    }
+
+    /** The file of the note if that has changed; {@link #giveBackNote} if it was not written. */
+    public @Nullable NewFile captureNote() {
+        if (!noteDirty) {
+            return null;
+        }
+        NewFile file = new NewFile(context.files().note(), FileFrame.of(FileFrame.NOTE, context.asset(), note));
+        noteDirty = false;
+        return file;
+    }
+
+    public void giveBackNote() {
+        noteDirty = true;
+    }
+
+    public IdFiles ids() {
+        return ids;
+    }
+}

@@ -1,0 +1,7 @@
+/** What a file store keeps beside its messages: the configuration, the consumers, the message ids and the note. */
+@API(status = API.Status.INTERNAL)
+@NullMarked
+package dev.natsbroker.broker.jetstream.store.file.metadata;
+
+import org.apiguardian.api.API;
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,128 @@
+package dev.natsbroker.broker.jetstream.store.file.segment;
+
+import dev.natsbroker.broker.jetstream.store.NewMessage;
+import dev.natsbroker.broker.jetstream.store.StoreFullException;
+import dev.natsbroker.broker.jetstream.store.file.format.PayloadCompression;
+import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
+import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
+
+/**
+ * Changes a stream's messages: each change is prepared, then logged, then applied. One that is logged and cannot be applied (for lack of memory,
+ * for instance) fails the store: the next start replays it, and until then nothing may follow it. Owned by the stream's lane.
+ */
+public final class LoggedChanges {
+    private final StoreContext context;
+    private final StoreHealth health;
+    private final JournalEntries entries;
+    private final Segments segments;
+    private final SegmentWriter writer;
+    private final PayloadCompression compression;
+    private final MessageTotals totals;
+    private final StoreProgress progress;
+    private final MessageChanges changes;
+    private final MessageRemoval removal;
+
+    private final RecordCodec codec = new RecordCodec();
+
+    public LoggedChanges(
+            StoreContext context,
+            StoreHealth health,
+            JournalEntries entries,
+            Segments segments,
+            SegmentWriter writer,
+            PayloadCompression compression,
+            MessageTotals totals,
+            StoreProgress progress,
+            MessageChanges changes,
+            MessageRemoval removal) {
+        this.context = context;
+        this.health = health;
+        this.entries = entries;
+        this.segments = segments;
+        this.writer = writer;
+        this.compression = compression;
+        this.totals = totals;
+        this.progress = progress;
+        this.changes = changes;
+        this.removal = removal;
+    }
+
+    public void beginGroup() {
+        health.ensureAlive();
+        entries.groupBegin();
+        progress.beginGroup();
+    }
+
+    /** A store that has failed does not end its group, so that nothing of it is there after the next start. */
+    public void endGroup() {
+        progress.endGroup();
+        if (!health.hasFailed()) {
+            entries.groupEnd();
+        }
+    }
+
+    public void append(NewMessage message) {
+        requireSpaceInLog();
+        if (message.sequence != totals.last() + 1) {
+            throw new IllegalArgumentException(
+                    "Sequence " + message.sequence + " does not follow the last, " + totals.last());
+        }
+        int at = writer.prepare(message.sequence, RecordCodec.lengthOf(message));
+        byte[] buffer = writer.buffer();
+        int length = codec.encode(buffer, at, message, compression);
+        boolean written = writer.writeAhead(length);
+        entries.append(buffer, at, length);
+        try {
+            changes.append(at, length);
+            if (written) {
+                writer.wroteAhead();
+            }
+        } catch (RuntimeException | Error e) {
+            health.fail(e);
+            throw e;
+        }
+    }
+
+    public void skipTo(long sequence, long timeNanos) {
+        if (sequence <= totals.last()) {
+            return;
+        }
+        requireSpaceInLog();
+        writer.ensureCapacity(totals.last() + 1);
+        entries.skip(sequence, timeNanos);
+        try {
+            changes.skip(sequence, timeNanos);
+        } catch (RuntimeException | Error e) {
+            health.fail(e);
+            throw e;
+        }
+    }
+
+    private void requireSpaceInLog() {
+        if (context.log().isFull()) {
+            throw new StoreFullException(
+                    "No space for the journal of " + context.files().directory(), null);
+        }
+    }
+
+    public boolean remove(long sequence, boolean erase) {
+        Segment segment = segments.live(sequence);
+        if (segment == null) {
+            return false;
+        }
+        health.ensureAlive();
+        segments.indexForChange(segment);
+        entries.remove(sequence, erase);
+        progress.markDirty();
+        try {
+            removal.remove(segment, sequence, erase);
+        } catch (RuntimeException | Error e) {
+            health.fail(e);
+            throw e;
+        }
+        return true;
+    }
+}

@@ -1,0 +1,156 @@
+package dev.natsbroker.broker.jetstream.store.file.segment;
+
+import dev.natsbroker.broker.jetstream.store.IncrementalTask;
+import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.jetstream.store.SubjectTable;
+import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
+import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
+import dev.natsbroker.broker.jetstream.store.file.format.SegmentHeader;
+import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
+import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
+import java.util.Arrays;
+import java.util.Objects;
+
+/**
+ * Applies logged effects to the messages of a stream: the same code for a change that was just logged and for one that is replayed. Owned
+ * by the stream's lane.
+ */
+public record MessageChanges(
+        SubjectTable table,
+        Segments segments,
+        SegmentWriter writer,
+        MessageTotals totals,
+        StoreProgress progress,
+        DamageLog damage,
+        SubjectSearch search,
+        MessageRemoval removal) {
+
+    /** Takes over the record that stands in the tail at {@code at}. */
+    void append(int at, int length) {
+        byte[] buffer = writer.buffer();
+        Segment segment = newest();
+        SegmentIndex index = segments.indexForChange(segment);
+        long sequence = RecordCodec.sequence(buffer, at);
+        fillGap(segment, index, sequence - 1);
+        int id = table.add(buffer, at + RecordCodec.HEADER, RecordCodec.subjectLength(buffer, at), sequence);
+        int size = RecordCodec.sizeOf(buffer, at);
+        index.add(writer.fileOffset(at), id, size);
+        segment.last = sequence;
+        segment.messages++;
+        segment.bytes += size;
+        segment.stored++;
+        segment.storedBytes += size;
+        segment.lastTime = RecordCodec.time(buffer, at);
+        writer.appended(length);
+        totals.appended(sequence, segment.lastTime, size);
+        progress.markDirty();
+    }
+
+    private Segment newest() {
+        Segment newest = segments.newest();
+        if (newest == null) {
+            throw new IllegalStateException("There is no segment to write to");
+        }
+        return newest;
+    }
+
+    private static void fillGap(Segment segment, SegmentIndex index, long upTo) {
+        if (upTo > segment.last) {
+            segment.deleted.set(segment.entries(), (int) (upTo - segment.first));
+            segment.last = upTo;
+        }
+        index.addAbsent(segment.entries());
+    }
+
+    /** Moves the last sequence on. */
+    public void skip(long sequence, long timeNanos) {
+        writer.prepare(totals.last() + 1, RecordCodec.HEADER);
+        totals.advanceTo(sequence, timeNanos == 0 ? totals.lastTime() : timeNanos);
+        writer.noteLast();
+        Segment segment = newest();
+        if (sequence - segment.last <= SegmentWriter.GAP_MAX && sequence - segment.first < SegmentHeader.SPAN_MAX) {
+            fillGap(segment, segments.indexForChange(segment), sequence);
+            segment.lastTime = totals.lastTime();
+        }
+
+        progress.markDirty();
+    }
+
+    /** Begins to remove what matches below a sequence. */
+    public MessagePurge purge(SubjectFilter filter, byte[] filterBytes, long below) {
+        return new MessagePurge(segments, totals, damage, search, removal, filter, filterBytes, below);
+    }
+
+    private void replayPurge(byte[] filter, long below, long jump) {
+        progress.markDirty();
+        IncrementalTask.finish(purge(SubjectFilter.of(filter), filter, below));
+        if (jump > totals.last()) {
+            skip(jump, 0);
+        }
+    }
+
+    /**
+     * Applies an entry of the journal; nothing happens if that was done before.
+     *
+     * @param checkpointed whether the checkpoint holds it: only the erasure that follows a checkpoint may be missing then
+     * @return whether it was new
+     */
+    public boolean replay(byte type, byte[] bytes, int offset, int length, boolean checkpointed) {
+        if (!checkpointed) {
+            replay(type, bytes, offset, length);
+        } else if (type == JournalEntries.REMOVE && bytes[offset + 8] != 0) {
+            removal.eraseAgain(Bytes.getLong(bytes, offset));
+        }
+        return !checkpointed;
+    }
+
+    private void replay(byte type, byte[] bytes, int offset, int length) {
+        switch (type) {
+            case JournalEntries.APPEND -> replayAppend(bytes, offset, length);
+            case JournalEntries.SKIP -> {
+                if (Bytes.getLong(bytes, offset) > totals.last()) {
+                    skip(Bytes.getLong(bytes, offset), Bytes.getLong(bytes, offset + 8));
+                }
+            }
+            case JournalEntries.REMOVE -> {
+                Segment segment = segments.live(Bytes.getLong(bytes, offset));
+                if (segment != null) {
+                    removal.remove(segment, Bytes.getLong(bytes, offset), bytes[offset + 8] != 0);
+                    progress.markDirty();
+                } else {
+                    damage.notLost(Bytes.getLong(bytes, offset), Bytes.getLong(bytes, offset));
+                    if (bytes[offset + 8] != 0) {
+                        progress.markErased();
+                    }
+                }
+            }
+            case JournalEntries.PURGE ->
+                replayPurge(
+                        Arrays.copyOfRange(bytes, offset + 16, offset + length),
+                        Bytes.getLong(bytes, offset),
+                        Bytes.getLong(bytes, offset + 8));
+            default -> throw new IllegalArgumentException("Journal entry of unknown type " + type);
+        }
+    }
+
+    /** Removes what is live of a range, {@code to} inclusive. */
+    public void removeAll(long from, long to, boolean erase) {
+        for (long sequence = segments.nextLive(from);
+                sequence != 0 && sequence <= to;
+                sequence = segments.nextLive(sequence + 1)) {
+            removal.remove(Objects.requireNonNull(segments.live(sequence)), sequence, erase);
+            progress.markDirty();
+        }
+    }
+
+    private void replayAppend(byte[] bytes, int offset, int length) {
+        long sequence = RecordCodec.sequence(bytes, offset);
+        if (sequence <= totals.last()) {
+            return;
+        }
+        int at = writer.prepare(sequence, length);
+        System.arraycopy(bytes, offset, writer.buffer(), at, length);
+        append(at, length);
+    }
+}

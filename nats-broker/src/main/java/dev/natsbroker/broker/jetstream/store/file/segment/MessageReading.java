@@ -1,0 +1,183 @@
+package dev.natsbroker.broker.jetstream.store.file.segment;
+
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
+import dev.natsbroker.broker.jetstream.store.StoredMessage;
+import dev.natsbroker.broker.jetstream.store.SubjectTable;
+import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
+import dev.natsbroker.broker.jetstream.store.file.format.PayloadCompression;
+import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
+import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the messages of a stream, and reports those that are damaged. Owned by the stream's lane. */
+public final class MessageReading {
+    private final SubjectTable table;
+    private final Segments segments;
+    private final SegmentReader reader;
+    private final PayloadCompression compression;
+    private final MessageTotals totals;
+    private final MissingData missing;
+    private final MessageRemoval removal;
+    private final StoredMessage probe = new StoredMessage();
+    private long firstTimeOf = -1;
+    private long firstTime;
+
+    public MessageReading(
+            SubjectTable table,
+            Segments segments,
+            SegmentReader reader,
+            PayloadCompression compression,
+            MessageTotals totals,
+            MissingData missing,
+            MessageRemoval removal) {
+        this.table = table;
+        this.segments = segments;
+        this.reader = reader;
+        this.compression = compression;
+        this.totals = totals;
+        this.missing = missing;
+        this.removal = removal;
+    }
+
+    /** The time of the oldest message, 0 if there is none. */
+    public long firstTimeNanos() {
+        while (firstTimeOf != totals.first() && totals.messages() > 0) {
+            long first = totals.first();
+            if (read(first, probe)) {
+                firstTime = probe.timeNanos();
+                firstTimeOf = first;
+            } else if (totals.first() == first) {
+                return 0; // its segment cannot be read at all
+            }
+        }
+        return totals.messages() == 0 ? 0 : firstTime;
+    }
+
+    /**
+     * Shows a message; false if there is none, or none that can be read.
+     *
+     * @throws MissingMessageException if other replicas may have it
+     */
+    public boolean read(long sequence, StoredMessage into) {
+        if (tryRead(sequence, into)) {
+            return true;
+        }
+        if (missing.lacks(RepairPart.MESSAGES, sequence)) {
+            throw new MissingMessageException();
+        }
+        return false;
+    }
+
+    /** Shows the subject of a message, from the index. */
+    public boolean readSubject(long sequence, StoredMessage into) {
+        Segment segment = segments.live(sequence);
+        SegmentIndex index = segment == null ? null : segments.indexOf(segment);
+        int local =
+                segment == null || index == null ? SegmentIndex.NONE : index.locals[(int) (sequence - segment.first)];
+        if (index == null || local == SegmentIndex.NONE) {
+            return read(sequence, into);
+        }
+        int id = index.ids[local];
+        into.point(table.array(id), sequence, 0, table.offset(id), table.length(id), 0, 0);
+        return true;
+    }
+
+    /** The record of a message, or null if it cannot be read. */
+    public byte @Nullable [] copyOfRecord(long sequence) {
+        if (!tryRead(sequence, probe)) {
+            return null;
+        }
+        int at = reader.at;
+        return Arrays.copyOfRange(reader.buffer, at, at + RecordCodec.length(reader.buffer, at));
+    }
+
+    private boolean tryRead(long sequence, StoredMessage into) {
+        Segment segment = segments.live(sequence);
+        SegmentIndex index = segment == null ? null : segments.indexOf(segment);
+        if (segment == null || index == null) {
+            return false;
+        }
+        int offset = index.offsets[(int) (sequence - segment.first)];
+        String reason;
+        try {
+            if (reader.find(segment, offset, sequence)) {
+                if (show(sequence, into)) {
+                    return true;
+                }
+                if (isErased(sequence)) {
+                    removal.remove(segment, sequence, false); // what told of its deletion is damaged
+                    return false;
+                }
+            }
+            reason = "damaged";
+        } catch (IOException e) {
+            reason = "unreadable: " + e;
+        }
+        String finding = "Message " + sequence + " at " + offset + " of " + segments.path(segment) + " is " + reason;
+        removal.lose(segment, sequence, finding);
+        return false;
+    }
+
+    private boolean isErased(long sequence) {
+        return RecordCodec.kind(reader.buffer, reader.at) == RecordCodec.ERASED
+                && RecordCodec.sequence(reader.buffer, reader.at) == sequence;
+    }
+
+    private boolean show(long sequence, StoredMessage into) {
+        byte[] buffer = reader.buffer;
+        int at = reader.at;
+        if (RecordCodec.sequence(buffer, at) != sequence || RecordCodec.kind(buffer, at) != RecordCodec.MESSAGE) {
+            return false;
+        }
+        if (RecordCodec.isCompressed(buffer, at)) {
+            return compression.show(buffer, at, into);
+        }
+        into.point(
+                buffer,
+                sequence,
+                RecordCodec.time(buffer, at),
+                at + RecordCodec.HEADER,
+                RecordCodec.subjectLength(buffer, at),
+                RecordCodec.headersLength(buffer, at),
+                RecordCodec.payloadLength(buffer, at));
+        return true;
+    }
+
+    /** The first sequence whose message is not older; last + 1 if there is none. Looks at few messages. */
+    public long firstAtOrAfter(long timeNanos) {
+        for (Segment segment : List.copyOf(segments.all())) {
+            if (segment.messages > 0 && segment.lastTime >= timeNanos) {
+                long found = firstAtOrAfter(segment, timeNanos);
+                if (found != 0) {
+                    return found;
+                }
+            }
+        }
+        return totals.last() + 1;
+    }
+
+    private long firstAtOrAfter(Segment segment, long timeNanos) {
+        long low = segment.first;
+        long high = segment.last + 1;
+        while (low < high) {
+            long middle = (low + high) >>> 1;
+            long live = segment.nextLive(middle);
+            if (live == 0 || live >= high) {
+                high = middle;
+            } else if (!read(live, probe)) {
+                if (segment.isLive(live)) {
+                    return 0; // nothing of the segment can be read
+                }
+                // it was damaged and has left: the same place is looked at again
+            } else if (probe.timeNanos() < timeNanos) {
+                low = live + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return segment.nextLive(low);
+    }
+}

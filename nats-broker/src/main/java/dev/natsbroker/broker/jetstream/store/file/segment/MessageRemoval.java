@@ -1,0 +1,231 @@
+package dev.natsbroker.broker.jetstream.store.file.segment;
+
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.jetstream.store.RemovalListener;
+import dev.natsbroker.broker.jetstream.store.SubjectTable;
+import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
+import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Removes messages from the indexes and totals of a store. Owned by the stream's lane. */
+public final class MessageRemoval {
+    /** A message in a file whose bytes are to be overwritten. */
+    record Erasure(Segment segment, long sequence) {}
+
+    private final StoreContext context;
+    private final SubjectTable table;
+    private final Segments segments;
+    private final SegmentWriter writer;
+    private final MessageTotals totals;
+    private final StoreProgress progress;
+    private final DamageLog damage;
+    private final SubjectSearch search;
+    private List<Erasure> erasures = new ArrayList<>();
+    private @Nullable RemovalListener listener;
+    private byte[] subject = new byte[64];
+
+    public MessageRemoval(
+            StoreContext context,
+            SubjectTable table,
+            Segments segments,
+            SegmentWriter writer,
+            MessageTotals totals,
+            StoreProgress progress,
+            DamageLog damage,
+            SubjectSearch search) {
+        this.context = context;
+        this.table = table;
+        this.segments = segments;
+        this.writer = writer;
+        this.totals = totals;
+        this.progress = progress;
+        this.damage = damage;
+        this.search = search;
+    }
+
+    public void listener(RemovalListener removalListener) {
+        listener = removalListener;
+    }
+
+    /** Removes a live message of a segment whose index can be read. */
+    void remove(Segment segment, long sequence, boolean erase) {
+        SegmentIndex index = segments.indexForChange(segment);
+        int entry = (int) (sequence - segment.first);
+        if (erase) {
+            erase(segment, sequence, index.offsets[entry]);
+        }
+        writer.deleted(sequence, sequence);
+        leave(segment, index, entry);
+    }
+
+    /** A message turned out to be unreadable: it is not there any more, but nothing is written of that. A replica keeps its place for it. */
+    void lose(Segment segment, long sequence, String reason) {
+        segment.damaged = true;
+        progress.markDirty();
+        damage.lost(sequence, sequence);
+        damage.bytes(segments.indexForChange(segment).sizes[(int) (sequence - segment.first)]);
+        damage.report(reason);
+        if (context.hasReplicas()) {
+            context.log().assetDamaged(context.asset(), progress.isInGroup());
+        } else {
+            forget(segment, sequence);
+        }
+    }
+
+    /** Takes a live message out without noting it as deleted. */
+    void forget(Segment segment, long sequence) {
+        leave(segment, segments.indexForChange(segment), (int) (sequence - segment.first));
+    }
+
+    /** The same for a live message of any segment. */
+    public void forget(long sequence) {
+        forget(Objects.requireNonNull(segments.live(sequence)), sequence);
+    }
+
+    private void leave(Segment segment, SegmentIndex index, int entry) {
+        int id = index.ids[index.locals[entry]];
+        int length = table.length(id);
+        if (listener != null) {
+            subject = length > subject.length ? new byte[length] : subject;
+            System.arraycopy(table.array(id), table.offset(id), subject, 0, length);
+        }
+        long sequence = segment.first + entry;
+        subtract(segment, index, entry);
+        forget(id, sequence);
+        if (sequence == totals.first()) {
+            totals.findFirstAfter(sequence);
+        }
+        if (listener != null) {
+            listener.removed(sequence, subject, 0, length);
+        }
+    }
+
+    private void subtract(Segment segment, SegmentIndex index, int entry) {
+        int size = index.sizes[entry];
+        segment.remove(entry, size);
+        totals.removed(size);
+    }
+
+    private void forget(int id, long sequence) {
+
+        boolean wasLast = table.last(id) == sequence;
+        if (table.removeOne(id)) {
+            return;
+        }
+        if (wasLast) {
+            table.last(id, search.lastOf(id, sequence - 1));
+        }
+        if (table.count(id) == 1) {
+            table.first(id, table.last(id));
+        } else if (table.first(id) == sequence) {
+            table.first(id, sequence + 1);
+        }
+    }
+
+    private void erase(Segment segment, long sequence, int offset) {
+        progress.markErased();
+        if (segment == segments.newest() && offset >= segment.written) {
+            writer.erase(offset);
+        } else {
+            erasures.add(new Erasure(segment, sequence));
+        }
+    }
+
+    /** A message was deleted before the checkpoint that the store stands at; whether it was overwritten after that is unknown. */
+    void eraseAgain(long sequence) {
+        progress.markErased();
+        int number = segments.numberOf(sequence);
+        Segment segment = number == segments.size() ? null : segments.get(number);
+        if (segment != null && sequence >= segment.first && !segment.isLive(sequence)) {
+            erasures.add(new Erasure(segment, sequence));
+            progress.markDirty();
+        }
+    }
+
+    /** What is to be overwritten at the next checkpoint; the list is empty afterwards. */
+    List<Erasure> takeErasures() {
+        List<Erasure> taken = erasures;
+        erasures = new ArrayList<>();
+        return taken;
+    }
+
+    /** Puts back what could not be done. */
+    void giveBack(List<Erasure> notDone) {
+        erasures.addAll(notDone);
+    }
+
+    /** Tells that everything that {@code filter} matched between the two sequences was purged. */
+    void purged(byte[] filter, long from, long to) {
+        if (listener != null) {
+            listener.purged(filter, from, to);
+        }
+    }
+
+    /**
+     * Removes at most {@code most} of the oldest messages, from the live one at {@code from} to before {@code end}. {@link #cleared} follows.
+     *
+     * @return the sequence to continue from, which may be after the end
+     */
+    long clear(Segment segment, long from, long end, int most) {
+        SegmentIndex index = segments.indexForChange(segment);
+        int endEntry = (int) (end - segment.first);
+        int entry = (int) (from - segment.first);
+        for (int i = 0; i < most && entry < endEntry; i++) {
+            int id = index.ids[index.locals[entry]];
+            subtract(segment, index, entry);
+            if (!table.removeOne(id) && table.count(id) == 1) {
+                table.first(id, table.last(id));
+            }
+            entry = segment.deleted.nextClear(entry + 1);
+        }
+        return segment.first + entry;
+    }
+
+    /** Ends a series of {@link #clear}: records the range as deleted, and finds the oldest message that is left. */
+    void cleared(long from, long to) {
+        writer.deleted(from, to);
+        totals.findFirstAfter(to);
+    }
+
+    /** Removes a live message that belongs to a purge, of which the listener is notified as a whole. */
+    void take(Segment segment, long sequence) {
+        SegmentIndex index = segments.indexForChange(segment);
+        int entry = (int) (sequence - segment.first);
+        int id = index.ids[index.locals[entry]];
+        subtract(segment, index, entry);
+        forget(id, sequence);
+        writer.deleted(sequence, sequence);
+        if (sequence == totals.first()) {
+            totals.findFirstAfter(sequence);
+        }
+    }
+
+    /** Overwrites records in their file. Called on the sync thread, with the positions that {@link #takeErasures} gave. */
+    static void overwrite(Disk disk, Path path, List<Integer> offsets) throws IOException {
+        RecordCodec codec = new RecordCodec();
+        try (DiskFile file = disk.openExisting(path)) {
+            for (int offset : offsets) {
+                byte[] header = new byte[RecordCodec.HEADER];
+                file.read(ByteBuffer.wrap(header), offset);
+                int length = RecordCodec.length(header, 0);
+                if (length < RecordCodec.HEADER || length > file.size() - offset) {
+                    continue; // damaged: where it ends is unknown
+                }
+                byte[] record = Arrays.copyOf(header, length);
+                codec.erase(record, 0);
+                file.write(ByteBuffer.wrap(record), offset);
+            }
+            file.force();
+        }
+    }
+}

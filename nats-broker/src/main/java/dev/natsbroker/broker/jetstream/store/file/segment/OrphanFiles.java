@@ -1,0 +1,118 @@
+package dev.natsbroker.broker.jetstream.store.file.segment;
+
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile;
+import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile.SegmentEntry;
+import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
+import dev.natsbroker.broker.jetstream.store.file.format.FoundFiles;
+import dev.natsbroker.broker.jetstream.store.file.format.Inventory;
+import dev.natsbroker.broker.jetstream.store.file.format.SegmentHeader;
+import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
+import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Removes the files of a stream that do not count any more when it is opened. Used by one thread, once. */
+final class OrphanFiles {
+    private final StoreContext context;
+    private final DamageLog damage;
+    private final SegmentSuffix rest;
+    private final FoundFiles found;
+    private final Disk disk;
+
+    OrphanFiles(StoreContext context, DamageLog damage, SegmentSuffix rest, FoundFiles found) {
+        this.context = context;
+        this.damage = damage;
+        this.rest = rest;
+        this.found = found;
+        this.disk = context.disk();
+    }
+
+    /** Removes what was not written to its end. */
+    void removeUnfinished() throws IOException {
+        removeUnfinished(found.own());
+        removeUnfinished(found.messages());
+        removeUnfinished(found.consumers());
+        rest.removeIfNeedless(found.messages());
+    }
+
+    private void removeUnfinished(List<Path> files) throws IOException {
+        for (Path path : files) {
+            if (FileFrame.isTemporary(path)) {
+                disk.delete(path);
+            }
+        }
+    }
+
+    /** Removes segments and indexes that the checkpoint does not name: replaced ones, and new ones that the journal holds as well. */
+    void removeUnnamed(CheckpointFile checkpoint) throws IOException {
+        Set<Path> named = new HashSet<>();
+        for (SegmentEntry segment : checkpoint.segments()) {
+            named.add(context.files().segment(segment.first(), segment.generation()));
+            named.add(context.files().index(segment.first(), segment.generation()));
+        }
+        for (Path path : found.messages()) {
+            if (named.contains(path)) {
+                continue;
+            }
+            if (StreamFiles.indexName(path) != null) {
+                disk.delete(path);
+            } else if (StreamFiles.segmentName(path) != null) {
+                removeIfOurs(path);
+            }
+        }
+    }
+
+    /**
+     * Without a checkpoint file: takes back what the segments hold beyond a known end. A leader writes there what may never be committed.
+     *
+     * @param end null if it is unknown; no segment is used then
+     */
+    void cutAfter(Inventory.@Nullable Extent end) throws IOException {
+        for (Path path : found.messages()) {
+            StreamFiles.SegmentName name = StreamFiles.segmentName(path);
+            if (name != null && end == null) {
+                FileFrame.putAside(disk, path);
+            } else if (name != null && end != null) {
+                cut(path, name, end);
+            }
+        }
+        disk.syncDirectory(context.files().messages());
+    }
+
+    private void cut(Path path, StreamFiles.SegmentName name, Inventory.Extent end) throws IOException {
+        if (name.first() > end.segment() || name.first() == end.segment() && name.generation() > end.generation()) {
+            disk.delete(path);
+        } else if (name.first() == end.segment() && name.generation() == end.generation()) {
+            try (DiskFile file = disk.open(path)) {
+                file.truncate(Math.min(file.size(), end.length()));
+                file.force();
+            }
+        }
+    }
+
+    private void removeIfOurs(Path path) throws IOException {
+        SegmentHeader header;
+        boolean isBlank;
+        try (DiskFile file = disk.openExisting(path)) {
+            header = SegmentHeader.read(file, path);
+            isBlank = header == null && SegmentHeader.isBlank(file);
+        }
+        if (header != null && !context.owns(header.asset())) {
+            damage.report(path + " belongs to stream number " + header.asset() + ": left as it is");
+        } else if (!rest.keep(path)) {
+            if (header != null || isBlank) {
+                disk.delete(path);
+            } else {
+                FileFrame.putAside(disk, path);
+                damage.mended(path + " is damaged and needless: kept under the ending .damaged");
+            }
+        }
+    }
+}

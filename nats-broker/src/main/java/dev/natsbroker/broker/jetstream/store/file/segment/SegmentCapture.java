@@ -1,0 +1,280 @@
+package dev.natsbroker.broker.jetstream.store.file.segment;
+
+import dev.natsbroker.broker.disk.DiskFullException;
+import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
+import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile.SegmentEntry;
+import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
+import dev.natsbroker.broker.jetstream.store.file.format.NewFile;
+import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * The segments' share of a checkpoint: which files to sync, index, erase, compact and delete, and what changes when that is done. Owned by
+ * the stream's lane.
+ */
+public final class SegmentCapture {
+    /** An empty newest segment that is longer is replaced by a fresh one. */
+    private static final int EMPTY_MAX = 64 << 10;
+
+    private final StoreContext context;
+    private final int compactionsMax;
+    private final Segments segments;
+    private final SegmentReader reader;
+    private final SegmentWriter writer;
+    private final MessageTotals totals;
+    private final StoreProgress progress;
+    private final DamageLog damage;
+    private final MessageRemoval removal;
+
+    /** Files that the next checkpoint no longer names. */
+    private List<Path> obsolete = new ArrayList<>();
+
+    /** The checksum of the copy of deletions that was written last. */
+    private int copied;
+
+    public SegmentCapture(
+            StoreContext context,
+            int compactionsMax,
+            Segments segments,
+            SegmentReader reader,
+            SegmentWriter writer,
+            MessageTotals totals,
+            StoreProgress progress,
+            DamageLog damage,
+            MessageRemoval removal) {
+        this.context = context;
+        this.compactionsMax = compactionsMax;
+        this.segments = segments;
+        this.reader = reader;
+        this.writer = writer;
+        this.totals = totals;
+        this.progress = progress;
+        this.damage = damage;
+        this.removal = removal;
+    }
+
+    /** Flushes the tail, begins the checkpoint, and captures the files to sync. */
+    public void begin(SegmentCheckpoint work, long position) throws IOException {
+        startFreshIfMostlyDead();
+        writer.flush();
+        progress.beginCheckpoint(position);
+        dropDead();
+        captureForces(work);
+    }
+
+    public void capture(SegmentCheckpoint work) {
+        captureIndexes(work);
+        captureDeletions(work);
+        captureErasures(work);
+        captureCompactions(work);
+    }
+
+    /** The files that the checkpoint deletes; the list is empty afterwards. */
+    public List<Path> takeObsolete() {
+        List<Path> taken = obsolete;
+        obsolete = new ArrayList<>();
+        return taken;
+    }
+
+    /** Rolls a newest segment that is mostly deleted. On a full disk no append would do that, so it would never be compacted. */
+    private void startFreshIfMostlyDead() throws DiskFullException {
+        Segment newest = segments.newest();
+        if (newest == null) {
+            return;
+        }
+        boolean full = context.log().isFull();
+        if (full && totals.messages() == 0 && newest.stored > 0) {
+            writer.dropTail();
+            writer.roll(totals.last() + 1);
+            writer.noteLast();
+            return;
+        }
+        if (newest.length <= EMPTY_MAX || newest.first > totals.last()) { // the fresh one needs another name
+            return;
+        }
+        if (newest.messages == 0 || isMostlyDead(newest) && full) {
+            writer.flush();
+            writer.roll(totals.last() + 1);
+            writer.noteLast();
+        }
+    }
+
+    /** Whether a checkpoint would delete files or start a compaction. */
+    public boolean wouldFreeSpace() {
+        return !obsolete.isEmpty() || segments.all().stream().anyMatch(SegmentCapture::isMostlyDead);
+    }
+
+    private static boolean isMostlyDead(Segment segment) {
+        return segment.bytes * 2 < segment.storedBytes;
+    }
+
+    private void captureForces(SegmentCheckpoint work) throws IOException {
+        for (Segment segment : segments.all()) {
+            if (segment.unforced) {
+                work.unforced.put(segment, segments.file(segment));
+                segment.pinned = true;
+                segment.unforced = false;
+            }
+        }
+    }
+
+    /** Drops the segments that are no longer needed, except the newest, which records the last sequence. */
+    private void dropDead() {
+        List<Segment> dead = new ArrayList<>();
+        boolean oldest = true;
+        for (Segment segment : segments.all()) {
+            boolean mayHoldLost = segment.damaged && !context.hasReplicas();
+            boolean needless = segment.messages == 0 && !mayHoldLost && (oldest || segment.needless);
+            if (needless && segment.sealed && segment != segments.newest()) {
+                dead.add(segment);
+                forgetFiles(segment, segment.generation);
+            } else {
+                oldest = false;
+            }
+        }
+        segments.removeAll(dead);
+        dead.forEach(reader::forget);
+    }
+
+    private void forgetFiles(Segment segment, int generation) {
+        obsolete.add(context.files().segment(segment.first, generation));
+        obsolete.add(context.files().index(segment.first, generation));
+    }
+
+    /** Deletes these files with the next checkpoint. */
+    public void forget(List<Path> needless) {
+        obsolete.addAll(needless);
+        if (!needless.isEmpty()) {
+            progress.markDirty();
+        }
+    }
+
+    private void captureIndexes(SegmentCheckpoint work) {
+        for (Segment segment : segments.all()) {
+            if (segment.awaitsCheckpoint) {
+                work.unindexed.add(segment);
+            } else if (segment.sealed && !segment.indexed && segment.index != null && segment.listed != null) {
+                SegmentContents contents = segments.contents(segment, segment.index, segment.listed);
+                work.indexFiles.add(new NewFile(
+                        context.files().index(segment.first, segment.generation),
+                        IndexFile.encode(context.asset(), contents)));
+                work.indexed.add(segment);
+            }
+        }
+    }
+
+    private void captureDeletions(SegmentCheckpoint work) {
+        Segment newest = segments.newest();
+        if (newest == null || newest.sealed || writer.listed().isEmpty() && newest.deleted.count() == 0) {
+            return;
+        }
+        byte[] copy = DeletionsCopy.encode(context.asset(), newest, writer.listed());
+        int checksum = Bytes.getInt(copy, copy.length - FileFrame.TRAILER);
+        if (checksum != copied) {
+            copied = checksum;
+            work.deletionsCopy = new NewFile(context.files().deletions(), copy);
+        }
+    }
+
+    private void captureErasures(SegmentCheckpoint work) {
+        work.takenErasures = removal.takeErasures();
+        for (MessageRemoval.Erasure erasure : work.takenErasures) {
+            Segment segment = erasure.segment();
+            SegmentIndex index = segments.all().contains(segment) ? segments.indexOf(segment) : null;
+            int entry = (int) (erasure.sequence() - segment.first);
+            int offset = index == null || entry >= index.entries ? SegmentIndex.NONE : index.offsets[entry];
+            if (offset != SegmentIndex.NONE) {
+                work.erasures.computeIfAbsent(segment, key -> new ArrayList<>()).add(offset);
+            }
+        }
+    }
+
+    private void captureCompactions(SegmentCheckpoint work) {
+        NavigableMap<Long, Long> older = new TreeMap<>();
+        long latest = 0;
+        for (Segment segment : segments.all()) {
+            boolean again = segment.sealed && segment.messages == 0 && segment.stored == 0 && segment.triedAt <= latest;
+            boolean wanted = Compaction.isWorthwhile(segment) || again && !segment.damaged;
+            if (wanted
+                    && segment != segments.newest()
+                    && !work.erasures.containsKey(segment)
+                    && work.compactions.size() < compactionsMax) {
+                segment.triedAt = progress.checkpointNumber();
+                segment.pinned = true;
+                work.compactions.add(
+                        new Compaction(context, segment, progress.checkpointNumber(), new TreeMap<>(older)));
+            }
+            older.put(segment.first, segment.compactedAt);
+            latest = Math.max(latest, segment.compactedAt);
+        }
+    }
+
+    /** The segments that the checkpoint file names. */
+    public List<SegmentEntry> entries(SegmentCheckpoint work) {
+        List<SegmentEntry> entries = new ArrayList<>();
+        for (Segment segment : segments.all()) {
+            if (segment.written > 0) {
+                entries.add(segment.entry(segment.indexed || work.indexed.contains(segment)));
+            }
+        }
+        return entries;
+    }
+
+    public void done(SegmentCheckpoint work) {
+
+        if (!work.compactions.isEmpty() || !work.unindexed.isEmpty()) {
+            progress.markDirty();
+        }
+        work.unindexed.forEach(segment -> segment.awaitsCheckpoint = false);
+        work.indexed.forEach(segment -> {
+            segment.indexed = true;
+            segment.listed = null;
+        });
+        work.unforced.keySet().forEach(segment -> segment.pinned = false);
+        work.erasures.keySet().forEach(reader::forget);
+        work.compactions.forEach(this::install);
+    }
+
+    private void install(Compaction compaction) {
+        Segment segment = compaction.segment;
+        segment.pinned = false;
+        if (compaction.problem != null) {
+            segment.damaged = true;
+            damage.report(compaction.problem);
+        }
+        segment.damaged |= compaction.isDamaged;
+        for (long sequence : compaction.damaged) {
+            if (segment.isLive(sequence) && segments.all().contains(segment)) {
+                String path = String.valueOf(segments.path(segment));
+                removal.lose(segment, sequence, "Message " + sequence + " of " + path + " is damaged");
+            }
+        }
+        SegmentContents contents = compaction.result;
+        if (compaction.nothingLeft) {
+            segment.needless = true;
+        } else if (contents != null) {
+            forgetFiles(segment, segment.generation);
+            reader.forget(segment);
+            segments.replaceFile(segment, contents, compaction.number());
+            segment.indexed = true;
+        }
+    }
+
+    public void abandoned(SegmentCheckpoint work) {
+        work.unforced.keySet().forEach(segment -> {
+            segment.pinned = false;
+            segment.unforced = true;
+        });
+        work.compactions.forEach(compaction -> compaction.segment.pinned = false);
+        removal.giveBack(work.takenErasures);
+
+        copied = 0;
+    }
+}

@@ -1,0 +1,178 @@
+package dev.natsbroker.broker.jetstream.store.file.segment;
+
+import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile.SegmentEntry;
+import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
+import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
+import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
+import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
+import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out what is lost with damaged places of a segment: messages that were there and are not deleted. What an earlier start has told of is
+ * not told again. Used by one thread, for one segment after the other.
+ */
+public final class SegmentLosses {
+    private final StoreContext context;
+    private final Segments segments;
+    private final MessageTotals totals;
+    private final StoreProgress progress;
+    private final DamageLog damage;
+    private final MissingData missing;
+    private final RecordCodec codec = new RecordCodec();
+    private List<ContentsCollector.Damage> damages = List.of();
+    /** What was there once, if an index file tells it; else any sequence may have been a message. */
+    private @Nullable SegmentContents before;
+
+    public SegmentLosses(
+            StoreContext context,
+            Segments segments,
+            MessageTotals totals,
+            StoreProgress progress,
+            DamageLog damage,
+            MissingData missing) {
+        this.context = context;
+        this.segments = segments;
+        this.totals = totals;
+        this.progress = progress;
+        this.damage = damage;
+        this.missing = missing;
+    }
+
+    /** Says what the segment should hold, as far as that is known. */
+    void expect(@Nullable SegmentContents contents) {
+        before = contents;
+    }
+
+    /** A scan of the segment has found these. */
+    void found(List<ContentsCollector.Damage> places) {
+        damages = places;
+    }
+
+    /** Whether the scan has found any. */
+    boolean isAny() {
+        return !damages.isEmpty();
+    }
+
+    /** What was erased in part when the power was cut is erased now; everything else is damage. */
+    void note(Segment segment) throws IOException {
+        Path path = segments.path(segment);
+        List<Integer> torn = new ArrayList<>();
+        for (ContentsCollector.Damage place : damages) {
+            if (place.torn() && place.isOneMessage() && isDeleted(segment, place.claimed())) {
+                torn.add(place.offset());
+            } else {
+                segment.damaged = true;
+                doubtDeletionsUnless(place.isOneMessage());
+                // A replica asks the others for all that may have been there.
+                boolean trustsClaim = place.isOneMessage() && !context.hasReplicas();
+                tell(
+                        segment,
+                        trustsClaim ? place.claimed() : place.from(),
+                        trustsClaim ? place.claimed() : place.to(),
+                        place.bytes(),
+                        "Damaged: " + place.bytes() + " bytes at " + place.offset() + " of " + path);
+            }
+        }
+        damages = List.of();
+        before = null;
+        if (!torn.isEmpty()) {
+            MessageRemoval.overwrite(context.disk(), path, torn);
+        }
+    }
+
+    /** The whole segment cannot be read. */
+    void all(Segment segment, SegmentEntry entry, @Nullable SegmentContents contents, @Nullable String reason) {
+        before = contents;
+        damages = List.of();
+        doubtDeletionsUnless(false);
+        int bytes = entry.length() == Integer.MAX_VALUE ? 0 : entry.length();
+        tell(segment, entry.first(), entry.last(), bytes, "Segment lost: " + reason);
+        before = null;
+    }
+
+    /** What cannot be read may have been a list of deletions, which only an index file repeats. */
+    private void doubtDeletionsUnless(boolean wasMessage) {
+        if (!wasMessage && before == null && context.hasReplicas()) {
+            missing.add(RepairPart.DELETIONS, 1, totals.last());
+        }
+    }
+
+    private void tell(Segment segment, long from, long to, int bytes, String what) {
+        long lost = 0;
+        long known = 0;
+        for (long sequence = Math.max(from, segment.first); sequence <= to; sequence++) {
+            if (!isDeleted(segment, sequence) && wasThere(segment, sequence)) {
+                long added = damage.lost(sequence, sequence);
+                lost += added;
+                known += 1 - added;
+            }
+        }
+        progress.markDirty();
+        if (lost > 0 || known == 0) {
+            damage.bytes(bytes);
+            String fate = missing.isEmpty() ? "; messages lost: " : "; messages missing: ";
+            damage.report(what + (lost == 0 ? "; no message is lost" : fate + lost + ", " + from + " to " + to));
+        }
+    }
+
+    private boolean wasThere(Segment segment, long sequence) {
+        SegmentContents contents = before;
+        int entry = (int) (sequence - segment.first);
+        return contents == null || entry < contents.entries() && contents.offsets()[entry] >= 0;
+    }
+
+    private static boolean isDeleted(Segment segment, long sequence) {
+        return sequence < segment.first || segment.deleted.isSet((int) (sequence - segment.first));
+    }
+
+    /** Takes out what is known to be lost and the index still lists, unless it can be read by now. */
+    void leaveOutKnown(Segment segment, SegmentContents contents) throws IOException {
+        if (damage.sequences().count() == 0) {
+            return;
+        }
+        SequenceRanges known = new SequenceRanges();
+        damage.sequences().forEach(segment.first, segment.last, known::add);
+        if (known.isEmpty()) {
+            return;
+        }
+        segment.damaged = true;
+        try (DiskFile file = context.disk().openExisting(segments.path(segment))) {
+            known.forEach((from, to) -> {
+                for (long sequence = from; sequence <= to; sequence++) {
+                    int entry = (int) (sequence - segment.first);
+                    if (entry < contents.entries() && contents.offsets()[entry] >= 0) {
+                        if (isIntact(file, contents.offsets()[entry], segment.written)) {
+                            damage.notLost(sequence, sequence);
+                        } else {
+                            segment.deleted.set(entry);
+                        }
+                    }
+                }
+            });
+        }
+    }
+
+    private boolean isIntact(DiskFile file, int offset, int end) {
+        try {
+            byte[] header = new byte[RecordCodec.HEADER];
+            file.read(ByteBuffer.wrap(header), offset);
+            int length = RecordCodec.length(header, 0);
+            if (length < RecordCodec.HEADER || length > end - offset) {
+                return false;
+            }
+            byte[] record = new byte[length];
+            return file.read(ByteBuffer.wrap(record), offset) == length && codec.isIntact(record, 0, length);
+        } catch (IOException e) {
+            return false; // as it was before
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package dev.natsbroker.broker.jetstream.store.file.segment;
+
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
+import dev.natsbroker.broker.jetstream.store.file.format.SegmentHeader;
+import dev.natsbroker.broker.jetstream.store.file.format.SegmentScan;
+import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a stream's segments hold beyond its checkpoint. The journal has that as well, so that it is thrown away; only if the journal is damaged
+ * it is put aside, in files {@code FIRST.rest}, and the records that the journal lacks are taken from there. Used by the thread that recovers.
+ */
+public final class SegmentSuffix {
+    private final StoreContext context;
+    private final Disk disk;
+    private final boolean wanted;
+
+    /** @param wanted whether the journal is damaged */
+    public SegmentSuffix(StoreContext context, boolean wanted) {
+        this.context = context;
+        this.disk = context.disk();
+        this.wanted = wanted;
+    }
+
+    /** Removes what a recovery has left that was cut short, unless the journal is still damaged. */
+    void removeIfNeedless(List<Path> messageFiles) throws IOException {
+        for (Path path : messageFiles) {
+            if (!wanted && StreamFiles.isRest(path)) {
+                disk.delete(path);
+            }
+        }
+    }
+
+    /** Puts a segment aside that no checkpoint names; false if it is not needed. */
+    boolean keep(Path segment) throws IOException {
+        StreamFiles.SegmentName name = StreamFiles.segmentName(segment);
+        if (!wanted || name == null || name.generation() > 0) {
+            return false;
+        }
+        Path aside = context.files().rest(name.first());
+        if (disk.exists(aside)) {
+            disk.delete(segment); // made by a recovery that was cut short, out of that
+        } else {
+            disk.move(segment, aside);
+        }
+        return true;
+    }
+
+    /** Puts aside what the newest segment holds after {@code from}, where its next message is {@code first}. */
+    void keepEnd(DiskFile segment, int from, long first) throws IOException {
+        Path aside = context.files().rest(first);
+        if (!wanted || disk.exists(aside)) {
+            return;
+        }
+        int length = Math.toIntExact(segment.size() - from);
+        ByteBuffer bytes = ByteBuffer.allocate(SegmentHeader.SIZE + length);
+        new SegmentHeader(context.asset(), first, 0, 0).put(bytes.array(), 0);
+        segment.read(bytes.position(SegmentHeader.SIZE), from);
+        FileFrame.replace(disk, aside, bytes.array());
+    }
+
+    /** The files, oldest first. */
+    public List<Path> files() throws IOException {
+        List<Path> files = new ArrayList<>();
+        for (Path path : disk.list(context.files().messages())) {
+            if (StreamFiles.isRest(path)) {
+                files.add(path);
+            }
+        }
+        return files;
+    }
+
+    /** Shows the intact records of all files, each in its order; nothing if the journal is whole. */
+    public void forEach(SegmentScan.Visitor visitor) throws IOException {
+        if (wanted) {
+            for (Path path : files()) {
+                SegmentScan.read(disk, path, Integer.MAX_VALUE).forEach(visitor, false);
+            }
+        }
+    }
+}

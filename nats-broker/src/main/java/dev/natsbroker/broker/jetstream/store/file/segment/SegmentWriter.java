@@ -1,0 +1,452 @@
+package dev.natsbroker.broker.jetstream.store.file.segment;
+
+import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.disk.DiskFullException;
+import dev.natsbroker.broker.jetstream.store.StoreFullException;
+import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
+import dev.natsbroker.broker.jetstream.store.file.format.SegmentHeader;
+import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreFailedException;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the newest segment: buffers records in the tail, writes the tail when it is full, seals the segment and starts the next. Deletions are
+ * buffered, too, and written as one record after the messages. Owned by the stream's lane.
+ *
+ * <p>A full tail is written up to a multiple of its size in the file: a write that begins and ends within pages costs a quarter more.
+ *
+ * <p>On a full disk the tail stays in memory, and appends are rejected until it is written. Any other failure is final.
+ */
+public final class SegmentWriter {
+    /** A gap that is longer starts a new segment instead of array elements without messages. */
+    static final int GAP_MAX = 1024;
+
+    /** The most ranges of deleted sequences that are buffered. */
+    private static final int RANGES_MAX = 1 << 14;
+
+    private final StoreContext context;
+    private final int segmentBytes;
+    private final StoreHealth health;
+    private final Segments segments;
+    private final Tail tail;
+    private final SegmentReader reader;
+    private final MessageTotals totals;
+    private final StoreProgress progress;
+    private final RecordCodec codec = new RecordCodec();
+    private final SequenceRanges deletes = new SequenceRanges();
+    /** All ranges that the newest segment lists, for its index file. */
+    private SequenceRanges listed = new SequenceRanges();
+
+    private boolean full;
+    private @Nullable UnwrittenTails shared;
+    /** How much of {@link #shared} is this stream's. */
+    private int unwritten;
+    /** Whether this writer is queued in {@link #shared}. */
+    private boolean isQueued;
+    /** Whether its full tail waits there for the end of the batch. */
+    private boolean isPostponed;
+
+    public SegmentWriter(
+            StoreContext context,
+            int segmentBytes,
+            StoreHealth health,
+            Segments segments,
+            Tail tail,
+            SegmentReader reader,
+            MessageTotals totals,
+            StoreProgress progress) {
+        this.context = context;
+        this.segmentBytes = segmentBytes;
+        this.health = health;
+        this.segments = segments;
+        this.tail = tail;
+        this.reader = reader;
+        this.totals = totals;
+        this.progress = progress;
+    }
+
+    /** Counts the unwritten bytes towards the limit that the streams of the lane share. */
+    public void share(UnwrittenTails tails) {
+        shared = tails;
+        count();
+    }
+
+    /** Reports the unwritten bytes; called whenever they change. */
+    private void count() {
+        UnwrittenTails tails = shared;
+        if (tails != null) {
+            Segment newest = segments.newest();
+            int now = newest == null || tail.length == 0 || health.hasFailed() ? 0 : tail.end() - newest.written;
+            tails.changed(now - unwritten);
+            unwritten = now;
+            if (now > 0 && !isQueued) {
+                isQueued = true;
+                tails.begins(this);
+            }
+        }
+    }
+
+    /** Flushes because the lane is over its limit. */
+    public void writeShared() {
+        isQueued = false;
+        flushIfPossible();
+        count();
+    }
+
+    public boolean isFull() {
+        return full;
+    }
+
+    /**
+     * Makes the tail ready for a record.
+     *
+     * @return where in the tail's buffer it goes
+     * @throws StoreFullException if there is no space on the device
+     */
+    int prepare(long sequence, long lengthMax) {
+        if (shared != null) {
+            shared.bound();
+        }
+        health.ensureAlive();
+        if (full) {
+            flushForAppend();
+        }
+        Segment newest = segments.newest();
+        if (newest == null || isAtEnd(newest, sequence, lengthMax)) {
+            roll(sequence);
+        }
+        if (tail.isFull() && !postponeWrite()) {
+            spill();
+        }
+        tail.ensure(lengthMax);
+        return tail.length;
+    }
+
+    /** The buffer of the tail, valid until the next write. */
+    byte[] buffer() {
+        return tail.buffer;
+    }
+
+    /** Where an offset of {@link #buffer} is in the segment file. */
+    int fileOffset(int at) {
+        return tail.offset + at;
+    }
+
+    /** Overwrites a record that is not in the file yet. */
+    void erase(int fileOffset) {
+        codec.erase(tail.buffer, fileOffset - tail.offset);
+    }
+
+    /** Releases the buffer if it is empty. */
+    public void release() {
+        if (tail.length == 0) {
+            tail.release();
+        }
+    }
+
+    private boolean postponeWrite() {
+        if (shared == null || !shared.isLogAwaited() || !tail.mayRunOver()) {
+            return false;
+        }
+        if (!isPostponed) {
+            isPostponed = true;
+            shared.postpones(this);
+        }
+        return true;
+    }
+
+    /** Writes a full tail that has waited for the log to be committed. */
+    void writePostponed() {
+        isPostponed = false;
+        if (tail.isFull()) {
+            flushIfPossible();
+        }
+    }
+
+    /**
+     * Writes a large record that already follows the tail, before it is logged: once it is, a full disk must have space for what waits in
+     * memory. Nothing has changed if there is none.
+     *
+     * @return whether it is so large; {@link #wroteAhead} is to follow when it was appended
+     */
+    boolean writeAhead(int recordLength) {
+        Segment newest = segments.newest();
+        if (newest == null || !tail.isLarge(recordLength)) {
+            return false;
+        }
+        try {
+            put(newest, tail.end() + recordLength);
+        } catch (DiskFullException e) {
+            full = true;
+            context.log().lackSpace();
+            cutOff(newest);
+            throw noSpace(e);
+        } catch (IOException e) {
+            throw health.failWith(e);
+        }
+        return true;
+    }
+
+    /** Frees the space of a partial write. */
+    private void cutOff(Segment newest) {
+        try {
+            segments.file(newest).truncate(newest.written);
+        } catch (IOException e) {
+            health.fail(e);
+        }
+    }
+
+    /** The whole tail is in the file. */
+    void wroteAhead() {
+        Segment newest = segments.newest();
+        if (newest != null) {
+            wrote(newest, tail.end(), reader.replacement(0));
+            tail.startAt(newest.written, newest.written);
+        }
+    }
+
+    /** Throws if a small record could not be appended now; what is prepared here needs no space on the device afterwards. */
+    void ensureCapacity(long sequence) {
+        prepare(sequence, RecordCodec.HEADER);
+        if (tail.isFull()) {
+            spill();
+        }
+    }
+
+    /** One that begins at this sequence holds only lists of deletions. However long it is, a successor would have its name. */
+    private boolean isAtEnd(Segment newest, long sequence, long lengthMax) {
+        if (newest.first == sequence) {
+            return false;
+        }
+        return newest.sealed
+                || newest.length >= segmentBytes
+                || newest.length + lengthMax > Integer.MAX_VALUE - (1 << 20)
+                || sequence > newest.last + 1 + GAP_MAX
+                || sequence - newest.first >= SegmentHeader.SPAN_MAX - GAP_MAX;
+    }
+
+    /** Starts a segment. */
+    void roll(long firstSequence) {
+        Segment sealed = segments.newest();
+        if (sealed != null && !sealed.sealed) {
+            flushForAppend();
+            sealed.sealed = true;
+            sealed.listed = listed;
+            segments.sealed(sealed);
+        }
+        begin(firstSequence, 0);
+    }
+
+    /** Replaces the newest segment, which has no messages and cannot be continued, by its next generation. No checkpoint may run. */
+    void replaceEmpty(Segment newest) {
+        listed.forEach(deletes::add);
+        segments.removeAll(List.of(newest));
+        begin(newest.first, newest.generation + 1);
+        noteLast();
+        appendDeletes();
+        progress.markDirty();
+    }
+
+    private void begin(long firstSequence, int generation) {
+        listed = new SequenceRanges();
+        Segment segment = new Segment(firstSequence, generation);
+        segment.index = new SegmentIndex(64, 4);
+        tail.startAt(0, 0);
+        tail.ensure(SegmentHeader.SIZE);
+        new SegmentHeader(context.asset(), firstSequence, generation, 0).put(tail.buffer, 0);
+        tail.length = SegmentHeader.SIZE;
+        segment.length = SegmentHeader.SIZE;
+        segments.add(segment);
+    }
+
+    /** Makes sure that the newest segment begins after {@code sequence}, so that the files before it stay as they are. */
+    public void sealUpTo(long sequence) {
+        Segment newest = segments.newest();
+        if (newest == null || newest.first <= sequence) {
+            roll(totals.last() + 1);
+            noteLast();
+        }
+    }
+
+    /** Discards the buffered records and deletions: on a full disk no space is spent on messages that are all deleted. */
+    void dropTail() {
+        Segment newest = segments.newest();
+        if (newest != null) {
+            tail.startAt(newest.written, newest.written);
+            newest.length = newest.written;
+            deletes.clear();
+            full = false;
+            count();
+        }
+    }
+
+    /** Records the stream's last sequence in the newest segment, where no message has it. */
+    void noteLast() {
+        tail.ensure(RecordCodec.HEADER);
+        appended(codec.encodePlain(tail.buffer, tail.length, RecordCodec.SKIP, totals.last(), totals.lastTime(), 0));
+    }
+
+    /** Goes on with a segment that was found when the stream was opened. */
+    void resume(Segment newest, SequenceRanges itsDeletes) {
+        tail.startAt(newest.written, newest.written);
+        listed = itsDeletes;
+    }
+
+    /** Takes over a record that was put where {@link #prepare} said. */
+    void appended(int recordLength) {
+        tail.appended(recordLength);
+        Segment newest = segments.newest();
+        if (newest != null) {
+            newest.length = tail.end();
+        }
+        count();
+    }
+
+    /** Notes removed sequences, to be written with the next flush. */
+    void deleted(long from, long to) {
+        deletes.add(from, to);
+        if (deletes.size() > RANGES_MAX && !full) {
+            flushIfPossible();
+        }
+    }
+
+    /** The deletions that the newest segment lists. */
+    SequenceRanges listed() {
+        return listed;
+    }
+
+    private void flushForAppend() {
+        try {
+            flush();
+        } catch (DiskFullException e) {
+            throw noSpace(e);
+        }
+    }
+
+    private StoreFullException noSpace(DiskFullException cause) {
+        return new StoreFullException(
+                "No space for stream data in " + context.files().directory(), cause);
+    }
+
+    /** Writes the tail unless there is no space, or the store has failed or does so now. */
+    public void flushIfPossible() {
+        try {
+            flush();
+        } catch (DiskFullException e) {
+            // remembered: isFull() says it, and the next append or flush tries again
+            full = true;
+        } catch (StoreFailedException e) {
+            // remembered, too: hasFailed() says it, and the next change is refused with the cause
+        }
+    }
+
+    /** Writes everything that is buffered. */
+    public void flush() throws DiskFullException {
+        health.ensureAlive();
+        appendDeletes();
+        Segment newest = segments.newest();
+        if (newest == null || tail.length == 0) {
+            full = false;
+            return;
+        }
+        writeUpTo(newest, tail.end(), 0);
+        tail.startAt(newest.written, newest.written);
+    }
+
+    /** Writes a full tail up to its last multiple of the tail's size; the record that goes on after it stays in the tail as a whole. */
+    private void spill() {
+        Segment newest = segments.newest();
+
+        if (newest == null) {
+            return;
+        }
+        if (tail.hasRunOver()) {
+            flushForAppend();
+            return;
+        }
+        byte[] written = tail.buffer;
+        int at = tail.last;
+        int kept = tail.length - at;
+        try {
+            writeUpTo(newest, tail.spillEnd(), kept);
+        } catch (DiskFullException e) {
+            throw noSpace(e);
+        }
+        tail.startAt(tail.offset + at, newest.written);
+        System.arraycopy(written, at, tail.buffer, 0, kept);
+        tail.appended(kept);
+    }
+
+    /** Writes the tail up to {@code end}; its buffer is another one then, with space for {@code kept} bytes. */
+    private void writeUpTo(Segment newest, int end, int kept) throws DiskFullException {
+        try {
+            write(newest, end, reader.replacement(kept)); // first of all: there may be no memory for it
+        } catch (DiskFullException e) {
+            full = true;
+            context.log().lackSpace();
+            throw e;
+        } catch (IOException e) {
+            throw health.failWith(e);
+        }
+    }
+
+    private void write(Segment newest, int end, byte[] next) throws IOException {
+        put(newest, end);
+        wrote(newest, end, next);
+    }
+
+    private void wrote(Segment newest, int end, byte[] next) {
+
+        newest.unforced = true;
+        newest.written = end;
+        reader.keep(newest, tail.buffer, tail.offset, tail.length);
+        tail.buffer = next;
+        full = false;
+        count();
+    }
+
+    private void put(Segment newest, int end) throws IOException {
+        DiskFile file = segments.file(newest);
+        if (newest.written == 0 && file.size() > 0) {
+            file.truncate(0);
+        }
+        int at = newest.written - tail.offset;
+        file.write(ByteBuffer.wrap(tail.buffer, at, end - newest.written), newest.written);
+    }
+
+    private void appendDeletes() {
+        if (deletes.isEmpty()) {
+            return;
+        }
+        SequenceRanges relevant = new SequenceRanges();
+        long oldest = segments.size() == 0 ? Long.MAX_VALUE : segments.get(0).first;
+        deletes.forEach((from, to) -> {
+            if (to >= oldest) {
+                relevant.add(Math.max(from, oldest), to);
+            }
+        });
+        deletes.clear();
+        if (relevant.isEmpty()) {
+            return;
+        }
+        relevant.normalize();
+        relevant.forEach(listed::add);
+
+        tail.ensure(RecordCodec.HEADER + (long) relevant.encodedMax());
+        int body = tail.length + RecordCodec.HEADER;
+        int end = relevant.encode(tail.buffer, body);
+        appended(codec.encodePlain(
+                tail.buffer,
+                tail.length,
+                RecordCodec.DELETES,
+                totals.last(),
+                progress.checkpointNumber() + 1,
+                end - body));
+    }
+}

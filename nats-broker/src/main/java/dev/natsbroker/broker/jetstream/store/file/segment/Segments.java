@@ -1,0 +1,366 @@
+package dev.natsbroker.broker.jetstream.store.file.segment;
+
+import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.jetstream.store.SubjectTable;
+import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile.SegmentEntry;
+import dev.natsbroker.broker.jetstream.store.file.format.DamagedFileException;
+import dev.natsbroker.broker.jetstream.store.file.format.SegmentScan;
+import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
+import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The segments of a stream in the order of their sequences, with the files and indexes that are open. Owned by the stream's lane. */
+public final class Segments {
+    /** The subjects of a segment stay in memory if there are no more than that. */
+    private static final int RESIDENT_SUBJECTS = 512;
+
+    private final StoreContext context;
+    private final StoreHealth health;
+    private final DamageLog damage;
+    private final SubjectTable table;
+
+    private final long indexBytesMax;
+    private final List<Segment> list = new ArrayList<>();
+    private long loadedBytes;
+    private long clock;
+    private int latest;
+
+    public Segments(
+            StoreContext context, StoreHealth health, DamageLog damage, SubjectTable table, long indexBytesMax) {
+        this.context = context;
+        this.health = health;
+        this.damage = damage;
+        this.table = table;
+        this.indexBytesMax = indexBytesMax;
+    }
+
+    int size() {
+        return list.size();
+    }
+
+    Segment get(int number) {
+        return list.get(number);
+    }
+
+    List<Segment> all() {
+        return list;
+    }
+
+    /** The one that is written to, or null if there is none. */
+    @Nullable
+    Segment newest() {
+        return list.isEmpty() ? null : list.get(list.size() - 1);
+    }
+
+    void add(Segment segment) {
+        list.add(segment);
+    }
+
+    void addOldest(Segment segment) {
+        list.add(0, segment);
+    }
+
+    /** Adds a segment between others. */
+    void insert(Segment segment) {
+        list.add(numberOf(segment.first), segment);
+        latest = 0;
+    }
+
+    /** Has a segment stand for another generation of its file, which lacks what was deleted at checkpoint {@code compactedAt}. */
+    void replaceFile(Segment segment, SegmentContents contents, long compactedAt) {
+        release(segment);
+        segment.generation = contents.generation();
+        segment.compactedAt = compactedAt;
+        segment.last = contents.last();
+        segment.lastTime = contents.lastTime();
+        segment.length = contents.length();
+        segment.written = contents.length();
+        segment.subjects = null;
+        segment.countStored(contents);
+    }
+
+    /** Takes segments out of the list and releases what they hold. */
+    void removeAll(List<Segment> dead) {
+        list.removeAll(dead);
+        dead.forEach(this::release);
+        latest = 0;
+    }
+
+    /** The number of the first segment whose last sequence is not below {@code sequence}; {@link #size} if there is none. */
+    int numberOf(long sequence) {
+        if (latest < list.size() && isAt(latest, sequence)) {
+            return latest;
+        }
+        int low = 0;
+        int high = list.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (list.get(middle).last < sequence) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        latest = low;
+        return low;
+    }
+
+    private boolean isAt(int number, long sequence) {
+        return list.get(number).last >= sequence && (number == 0 || list.get(number - 1).last < sequence);
+    }
+
+    /** The segment with a live message of that sequence, or null. */
+    @Nullable
+    Segment live(long sequence) {
+        int number = numberOf(sequence);
+        if (number == list.size()) {
+            return null;
+        }
+        Segment segment = list.get(number);
+        return segment.isLive(sequence) ? segment : null;
+    }
+
+    Path path(Segment segment) {
+        return context.files().segment(segment.first, segment.generation);
+    }
+
+    /** The segment's file, open. */
+    DiskFile file(Segment segment) throws IOException {
+        DiskFile file = segment.file;
+        if (file == null) {
+            file = segment.written == 0
+                    ? context.disk().open(path(segment))
+                    : context.disk().openExisting(path(segment));
+            segment.file = file;
+        }
+        segment.used = ++clock;
+        return file;
+    }
+
+    /** The segment's index, loaded if it is not there. */
+    private SegmentIndex index(Segment segment) throws IOException {
+        SegmentIndex index = segment.index;
+        if (index == null) {
+            index = load(segment).index(table);
+            segment.used = ++clock;
+            attach(segment, index);
+        }
+        segment.used = ++clock;
+        return index;
+    }
+
+    /** Gives a segment its index and, if it is sealed, counts it in the budget. */
+    void attach(Segment segment, SegmentIndex index) {
+        segment.index = index;
+        if (segment.sealed) {
+            loadedBytes += index.cost();
+            remember(segment, index);
+            evict(segment);
+        }
+    }
+
+    /** Counts the index of a segment that has become sealed. */
+    void sealed(Segment segment) {
+        SegmentIndex index = segment.index;
+        if (index != null) {
+            index.trim();
+            attach(segment, index);
+        }
+    }
+
+    private static void remember(Segment segment, SegmentIndex index) {
+        if (index.subjects <= RESIDENT_SUBJECTS) {
+            segment.subjects = java.util.Arrays.copyOf(index.ids, index.subjects);
+        }
+    }
+
+    private SegmentContents load(Segment segment) throws IOException {
+        if (segment.indexed) {
+            try {
+                SegmentContents contents = IndexFile.read(
+                        context.disk(), context.files().index(segment.first, segment.generation), context.asset());
+                if (contents.fits(segment)) {
+                    return contents;
+                }
+            } catch (DamagedFileException | java.nio.file.NoSuchFileException e) {
+                // derived data: the segment itself tells the same
+                segment.indexed = false;
+            }
+        }
+        SegmentContents contents = scan(segment).contents(segment.generation, segment.length);
+        segment.listed = contents.deletes();
+        return contents;
+    }
+
+    /** Reads a segment's file as far as it is written. */
+    ContentsCollector scan(Segment segment) throws IOException {
+        ContentsCollector collector = new ContentsCollector(segment.first);
+        SegmentScan.read(context.disk(), path(segment), segment.written).forEach(collector, true);
+        return collector;
+    }
+
+    private void evict(Segment keep) {
+        while (loadedBytes > indexBytesMax) {
+            Segment oldest = null;
+            for (Segment segment : list) {
+                if (isEvictable(segment) && segment != keep && (oldest == null || segment.used < oldest.used)) {
+                    oldest = segment;
+                }
+            }
+            if (oldest == null) {
+                return;
+            }
+            release(oldest);
+        }
+    }
+
+    private static boolean isEvictable(Segment segment) {
+        return segment.index != null && segment.sealed && segment.indexed && !segment.pinned;
+    }
+
+    private void release(Segment segment) {
+        dropIndex(segment);
+        closeFile(segment);
+    }
+
+    /** Forgets the index; it is loaded again when it is needed. */
+    private void dropIndex(Segment segment) {
+        if (segment.index != null && segment.sealed) {
+            loadedBytes -= segment.index.cost();
+        }
+        segment.index = null;
+    }
+
+    private void closeFile(Segment segment) {
+        DiskFile file = segment.file;
+        segment.file = null;
+        if (file != null) {
+            try {
+                file.close();
+            } catch (IOException e) {
+                // what was to be kept was forced, or stands in the journal
+                segment.used = 0;
+            }
+        }
+    }
+
+    /** Closes what was not used since a while: cold segments need no memory and no open file. */
+    public void releaseAll() {
+        list.forEach(segment -> {
+            if (segment.sealed && segment.indexed && !segment.pinned) {
+                release(segment);
+            }
+        });
+    }
+
+    /** The files are gone: nothing is found from now on. */
+    public void forgetAll() {
+        close();
+        list.clear();
+        latest = 0;
+    }
+
+    public void close() {
+        list.forEach(this::closeFile);
+        list.forEach(segment -> segment.index = null);
+    }
+
+    /** The segment's index; null if it cannot be read, which is reported as damage. */
+    @Nullable
+    SegmentIndex indexOf(Segment segment) {
+        SegmentIndex index = segment.index;
+        if (index != null && !segment.sealed) {
+            return index;
+        }
+        try {
+            return index(segment);
+        } catch (IOException e) {
+            segment.damaged = true;
+            damage.report("Cannot read " + path(segment) + ": " + e);
+            if (context.hasReplicas()) { // opening the store again finds out which messages are missing
+                throw health.failWith(e);
+            }
+            return null;
+        }
+    }
+
+    /** The index of a segment that is about to change. The store fails if it cannot be read. */
+    SegmentIndex indexForChange(Segment segment) {
+        SegmentIndex index = indexOf(segment);
+        if (index == null) {
+            throw health.failWith(new IOException("Cannot remove from " + path(segment) + ", which cannot be read"));
+        }
+        return index;
+    }
+
+    /** What the index file of a sealed segment is to contain. */
+    SegmentContents contents(Segment segment, SegmentIndex index, SequenceRanges deletes) {
+        return SegmentContents.of(segment, index, table, deletes);
+    }
+
+    /** The first live sequence at or after {@code from}, or 0. */
+    public long nextLive(long from) {
+        for (int i = numberOf(from); i < list.size(); i++) {
+            long found = list.get(i).nextLive(from);
+            if (found != 0) {
+                return found;
+            }
+        }
+        return 0;
+    }
+
+    /** The last live sequence at or before {@code upTo}, or 0. */
+    long previousLive(long upTo) {
+        int start = Math.min(numberOf(upTo), list.size() - 1);
+        for (int i = start; i >= 0; i--) {
+            long found = list.get(i).first > upTo ? 0 : list.get(i).previousLive(upTo);
+            if (found != 0) {
+                return found;
+            }
+        }
+        return 0;
+    }
+
+    /** The first sequence after a live one that is not live; last + 1 if there is none. */
+    public long nextGap(long live) {
+        long sequence = live;
+        for (int i = numberOf(live); i < list.size(); i++) {
+            Segment segment = list.get(i);
+            if (segment.first > sequence) {
+                return sequence;
+            }
+            int entries = segment.entries();
+            int gap = segment.deleted.nextSet((int) (sequence - segment.first), entries);
+            sequence = segment.first + gap;
+            if (gap < entries) {
+                return sequence;
+            }
+        }
+        return sequence;
+    }
+
+    /** Whether there is a message with this sequence. */
+    public boolean has(long sequence) {
+        return live(sequence) != null;
+    }
+
+    /** The newest segment as far as it is written; all zeros if there is none. */
+    public SegmentEntry newestEntry() {
+        Segment newest = newest();
+        return newest == null ? new SegmentEntry(0, 0, 0, 0, 0, false, false) : newest.entry(newest.indexed);
+    }
+
+    /** The segments for an export. Only those whose files are final count as indexed. */
+    public List<SegmentEntry> exportEntries() {
+        return list.stream()
+                .filter(each -> each.written > 0)
+                .map(each -> each.entry(each.sealed && each.indexed && !each.unforced && each != newest()))
+                .toList();
+    }
+}

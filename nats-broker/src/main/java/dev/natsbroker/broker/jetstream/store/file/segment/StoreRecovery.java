@@ -1,0 +1,319 @@
+package dev.natsbroker.broker.jetstream.store.file.segment;
+
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.jetstream.store.SubjectTable;
+import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile;
+import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile.SegmentEntry;
+import dev.natsbroker.broker.jetstream.store.file.format.DamagedFileException;
+import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
+import dev.natsbroker.broker.jetstream.store.file.format.FoundFiles;
+import dev.natsbroker.broker.jetstream.store.file.format.Inventory;
+import dev.natsbroker.broker.jetstream.store.file.format.SegmentHeader;
+import dev.natsbroker.broker.jetstream.store.file.format.SegmentScan;
+import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
+import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
+import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles.SegmentName;
+import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings a stream to where its last checkpoint left it. The checkpoint file says which files count and how far; sealed segments are
+ * known from their index files, the newest is read. Without a usable checkpoint file all segments are read as far as they make sense,
+ * and the journal is replayed from its beginning.
+ *
+ * <p>Goes from the newest segment to the oldest: what is deleted in a segment, newer ones tell. Used by one thread, once.
+ */
+public final class StoreRecovery {
+    private final StoreContext context;
+    private final Segments segments;
+    private final SegmentWriter writer;
+    private final MessageTotals totals;
+    private final StoreProgress progress;
+    private final DamageLog damage;
+    private final SegmentLosses losses;
+    private final SegmentSuffix rest;
+    private final Disk disk;
+    private final SubjectTable table;
+    private final TableLoader loader;
+
+    /** All segments that should be there, oldest first. */
+    private final List<Segment> expected = new ArrayList<>();
+
+    /** The deletions that lost segments have told of; the next segment is to tell of them. */
+    private final SequenceRanges orphaned = new SequenceRanges();
+
+    private long highestNumber;
+    private boolean complete = true;
+
+    public StoreRecovery(
+            StoreContext context,
+            Segments segments,
+            SegmentWriter writer,
+            MessageTotals totals,
+            StoreProgress progress,
+            DamageLog damage,
+            SegmentLosses losses,
+            SegmentSuffix rest,
+            SubjectTable table) {
+        this.context = context;
+        this.segments = segments;
+        this.writer = writer;
+        this.totals = totals;
+        this.progress = progress;
+        this.damage = damage;
+        this.losses = losses;
+        this.rest = rest;
+        this.disk = context.disk();
+        this.table = table;
+        this.loader = new TableLoader(table);
+    }
+
+    /** Loads the segments that {@code checkpoint} names, or all if there is none. */
+    public void load(@Nullable CheckpointFile checkpoint, FoundFiles found) throws IOException {
+        OrphanFiles leftovers = new OrphanFiles(context, damage, rest, found);
+        leftovers.removeUnfinished();
+        List<SegmentEntry> entries = checkpoint != null ? checkpoint.segments() : entriesOfFiles();
+        complete = checkpoint != null;
+        if (checkpoint != null) {
+            leftovers.removeUnnamed(checkpoint);
+            totals.advanceTo(checkpoint.last(), checkpoint.lastTime());
+            progress.continueAfter(checkpoint.number());
+        }
+        entries.forEach(entry -> expected.add(expect(entry)));
+        for (int i = entries.size() - 1; i >= 0; i--) {
+            load(entries.get(i), i);
+        }
+        finish();
+    }
+
+    /** See {@link OrphanFiles#cutAfter}. */
+    public void cutAfter(FoundFiles found, Inventory.@Nullable Extent end) throws IOException {
+        new OrphanFiles(context, damage, rest, found).cutAfter(end);
+    }
+
+    /** The last checkpoint, or null if there is none to be trusted. */
+    public @Nullable CheckpointFile readCheckpoint() throws IOException {
+        try {
+            return CheckpointFile.read(disk, context.files().checkpoint(), context.asset());
+        } catch (DamagedFileException | NoSuchFileException e) {
+            damage.mended("The checkpoint file cannot be used (" + e.getMessage()
+                    + "): all segments are read, and the whole journal is replayed");
+            return null;
+        }
+    }
+
+    /** The segments that lie there, each in its highest generation. */
+    private List<SegmentEntry> entriesOfFiles() throws IOException {
+        TreeMap<Long, Integer> found = new TreeMap<>();
+        for (Path path : disk.list(context.files().messages())) {
+            SegmentName name = StreamFiles.segmentName(path);
+            if (name != null) {
+                found.merge(name.first(), name.generation(), Math::max);
+            }
+        }
+        List<SegmentEntry> entries = new ArrayList<>();
+        found.forEach((first, generation) ->
+                entries.add(new SegmentEntry(first, first - 1, 0, generation, Integer.MAX_VALUE, true, false)));
+        return entries;
+    }
+
+    private static Segment expect(SegmentEntry entry) {
+        Segment segment = new Segment(entry.first(), entry.generation());
+        segment.sealed = entry.sealed();
+        segment.length = entry.length();
+        segment.written = entry.length();
+        segment.indexed = entry.indexed();
+        return segment;
+    }
+
+    private void load(SegmentEntry entry, int number) throws IOException {
+        Segment segment = expected.get(number);
+        boolean newest = number == expected.size() - 1;
+        SegmentContents contents;
+        try (DiskFile file = disk.openExisting(segments.path(segment))) {
+            contents = contentsOf(segment, file, entry, newest);
+        } catch (NoSuchFileException | DamagedFileException e) {
+            FileFrame.putAside(disk, segments.path(segment));
+            lose(segment, entry, newest, String.valueOf(e.getMessage()));
+            return;
+        }
+        segment.last = Math.max(contents.last(), entry.last());
+        if (!newest) {
+            segment.last = Math.min(segment.last, expected.get(number + 1).first - 1);
+        }
+        segment.lastTime = Math.max(contents.lastTime(), entry.lastTime());
+        contents.deletes().forEach(this::markDeleted);
+        if (segment.indexed && contents.lacksNames(segment.deleted)) { // the index is younger than the checkpoint
+            segment.indexed = false;
+            contents = scan(segment, entry, SegmentScan.read(disk, segments.path(segment), segment.written));
+        }
+        losses.note(segment);
+        segment.awaitsCheckpoint = context.hasReplicas() && entry.indexed() && !segment.indexed && segment.damaged;
+        losses.leaveOutKnown(segment, contents);
+        contents.count(segment, loader);
+        totals.restored(segment.messages, segment.bytes);
+        segments.addOldest(segment);
+        if (newest && (!complete || !segment.sealed)) {
+            // what follows a damaged place goes into a file of its own
+            segment.sealed = segment.damaged;
+        }
+        if (newest || !segment.indexed) {
+            segment.listed = contents.deletes();
+            segments.attach(segment, contents.index(table));
+        }
+    }
+
+    private void lose(Segment segment, SegmentEntry entry, boolean newest, String reason) throws IOException {
+        segment.length = entry.length(); // the index tells of the segment as it was
+        SegmentContents index = indexOf(segment);
+        SequenceRanges deletes = index != null ? index.deletes() : newest ? copyOfDeletions() : new SequenceRanges();
+        deletes.forEach(this::markDeleted);
+        deletes.forEach(orphaned::add);
+        losses.all(segment, entry, index, reason);
+    }
+
+    /** A replica asks the others: the copy cannot tell a message that was missing from one that was deleted. */
+    private SequenceRanges copyOfDeletions() throws IOException {
+        return context.hasReplicas()
+                ? new SequenceRanges()
+                : DeletionsCopy.read(disk, context.files().deletions());
+    }
+
+    private SegmentContents contentsOf(Segment segment, DiskFile file, SegmentEntry entry, boolean newest)
+            throws IOException {
+        Path path = segments.path(segment);
+        SegmentHeader header = SegmentHeader.read(file, path);
+        if (header != null && !context.owns(header.asset())) {
+            throw new DamagedFileException(path + " belongs to stream number " + header.asset());
+        }
+        long size = file.size();
+        boolean whole = header != null && (!complete || size >= segment.written);
+        if (complete && newest && !segment.sealed && size > segment.written) {
+            rest.keepEnd(file, segment.written, entry.last() + 1);
+            file.truncate(segment.written);
+        }
+        segment.compactedAt =
+                header == null ? 0 : header.compactedAt(); // at worst, lists of deletions are kept for longer
+        SegmentContents indexed = segment.indexed ? indexOf(segment) : null;
+        if (indexed != null && whole) {
+            return indexed;
+        }
+        losses.expect(indexed);
+        segment.indexed = false;
+        SegmentContents found = scan(segment, entry, SegmentScan.read(file, segment.written));
+        if (header == null) {
+            mendHeader(segment, file, found);
+        }
+        if (indexed != null) { // a list of deletions may be damaged, too
+            indexed.deletes().forEach(found.deletes()::add);
+        } else if (newest && losses.isAny()) {
+            copyOfDeletions().forEach(found.deletes()::add);
+        }
+        return found;
+    }
+
+    /** All that a header says is known from elsewhere; only a file without any record may be something else. */
+    private void mendHeader(Segment segment, DiskFile file, SegmentContents found) throws IOException {
+        Path path = segments.path(segment);
+        if (found.entries() == 0 && found.deletes().isEmpty()) {
+            throw new DamagedFileException("The start of " + path + " is damaged, and no record can be read");
+        }
+        byte[] header = new byte[SegmentHeader.SIZE];
+        new SegmentHeader(context.asset(), segment.first, segment.generation, 0).put(header, 0);
+        file.write(ByteBuffer.wrap(header), 0);
+        file.force();
+        damage.mended("The header of " + path + " was damaged and is rewritten");
+    }
+
+    /** What the segment's index file says, or null if there is none that fits: it is derived data. */
+    private @Nullable SegmentContents indexOf(Segment segment) throws IOException {
+        try {
+            SegmentContents contents =
+                    IndexFile.read(disk, context.files().index(segment.first, segment.generation), context.asset());
+            return contents.fits(segment) ? contents : null;
+        } catch (DamagedFileException | NoSuchFileException e) {
+            return null;
+        }
+    }
+
+    private SegmentContents scan(Segment segment, SegmentEntry entry, SegmentScan scan) {
+        ContentsCollector collector = new ContentsCollector(segment.first);
+        int end = scan.forEach(collector, complete);
+        if (complete && scan.length() < segment.written) {
+            collector.damaged(scan.length(), segment.written - scan.length(), -1);
+        }
+        segment.length = complete ? Math.min(segment.written, scan.length()) : end;
+        segment.written = segment.length;
+        highestNumber = Math.max(highestNumber, collector.highestNumber());
+        if (collector.streamLast() > totals.last()) {
+            totals.advanceTo(collector.streamLast(), collector.streamLastTime());
+        }
+        losses.found(collector.damage(entry.last()));
+        return collector.contents(segment.generation, segment.length);
+    }
+
+    /** Deletes a range in the segments that it touches; these are not newer than the one that tells of it. */
+    private void markDeleted(long from, long to) {
+        for (int i = numberOf(from); i < expected.size() && expected.get(i).first <= to; i++) {
+            Segment segment = expected.get(i);
+            long next = i + 1 < expected.size() ? expected.get(i + 1).first : Long.MAX_VALUE;
+            long start = Math.max(from, segment.first);
+            long end = Math.min(Math.min(to, next - 1), segment.first + SegmentHeader.SPAN_MAX);
+            if (start <= end) {
+                segment.deleted.set((int) (start - segment.first), (int) (end - segment.first));
+            }
+        }
+    }
+
+    /** The last segment that starts at or before {@code sequence}, or the first. */
+    private int numberOf(long sequence) {
+        int low = 0;
+        int high = expected.size() - 1;
+        while (low < high) {
+            int middle = (low + high + 1) >>> 1;
+            if (expected.get(middle).first <= sequence) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
+    }
+
+    private void finish() throws IOException {
+        if (!complete) {
+            progress.continueAfter(highestNumber);
+        }
+        Segment newest = segments.newest();
+        if (newest != null) {
+            totals.advanceTo(
+                    Math.max(totals.last(), newest.last), totals.lastTime() == 0 ? newest.lastTime : totals.lastTime());
+            SequenceRanges listed = newest.listed;
+            writer.resume(newest, listed == null ? new SequenceRanges() : listed);
+            if (!complete && !newest.sealed) {
+                segments.file(newest).truncate(newest.written);
+            }
+        }
+        if (newest != null && newest.sealed && newest.first > totals.last()) {
+            writer.replaceEmpty(newest);
+            orphaned.forEach(writer::deleted);
+        } else if (!orphaned.isEmpty() && newest != null) {
+            if (newest.sealed) {
+                writer.roll(totals.last() + 1);
+                writer.noteLast();
+            }
+            orphaned.forEach(writer::deleted);
+        }
+        totals.findFirst();
+    }
+}

@@ -1,0 +1,65 @@
+package dev.natsbroker.broker.jetstream.store.file.state;
+
+import java.io.IOException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Whether a store has failed or was deleted. Both are final. Thread-safe: the sync thread reports failures, too. */
+public final class StoreHealth {
+    private final StoreContext context;
+    private volatile @Nullable Throwable failure;
+    private volatile boolean deleted;
+
+    public StoreHealth(StoreContext context) {
+        this.context = context;
+    }
+
+    /** Stops all writing, and notifies the log unless the stream was deleted. The first cause is kept. */
+    public void fail(Throwable cause) {
+        if (failure == null) {
+            failure = cause;
+        }
+        if (!deleted) {
+            context.log().assetFailed(cause);
+        }
+    }
+
+    /** Like {@link #fail}; returns the exception for the caller to throw. */
+    public StoreFailedException failWith(Throwable cause) {
+        fail(cause);
+        return rejection(Objects.requireNonNull(failure));
+    }
+
+    /** Throws if the store has failed. */
+    public void ensureAlive() {
+        Throwable cause = failure;
+        if (cause != null) {
+            throw rejection(cause);
+        }
+    }
+
+    private StoreFailedException rejection(Throwable cause) {
+        return new StoreFailedException(
+                "The store in " + context.files().directory() + " takes no changes until the next start: " + cause,
+                cause);
+    }
+
+    public boolean hasFailed() {
+        return failure != null;
+    }
+
+    /** Whether the store or its log has failed. */
+    public boolean rejectsChanges() {
+        return hasFailed() || context.log().hasFailed();
+    }
+
+    /** Stops all writing without notifying the log: the paths may soon belong to another stream. */
+    public void markDeleted() {
+        deleted = true;
+        fail(new IOException("The stream was deleted"));
+    }
+
+    public boolean isDeleted() {
+        return deleted;
+    }
+}
