@@ -4,6 +4,7 @@ import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.config.ResolverOptions;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.disk.SmallFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -70,15 +71,8 @@ final class AccountFolder {
     /** Keeps a token in the place of the account's last one. It survives a loss of power when this returns. */
     void save(String account, String token) throws IOException {
         disk.createDirectories(options.directory());
-        Path path = path(account);
-        Path unfinished = path.resolveSibling(path.getFileName() + UNFINISHED);
-        disk.delete(unfinished);
-        try (DiskFile file = disk.open(unfinished)) {
-            file.write(ByteBuffer.wrap(token.getBytes(StandardCharsets.UTF_8)), 0);
-            file.force();
-        }
-        disk.move(unfinished, path);
-        disk.syncDirectory(options.directory());
+        SmallFiles.replaceDurably(
+                disk, path(account), UNFINISHED, ByteBuffer.wrap(token.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Deletes an account, if it is there. */

@@ -116,8 +116,12 @@ final class PackageTable {
         streamRow("jetstream.stream", STREAM_PARTS);
         streamRow("jetstream.consumer", with(STREAM_PARTS, "jetstream.stream"));
         streamRow("jetstream.engine.limits", "jetstream.stream.core");
-        streamRow("jetstream.engine.disk", "jetstream.store.file");
-        streamRow("jetstream.engine.log", "jetstream.stream.core", "jetstream.store.file");
+        streamRow("jetstream.engine.disk", "jetstream.store.file", "jetstream.store.file.format");
+        streamRow(
+                "jetstream.engine.log",
+                "jetstream.stream.core",
+                "jetstream.store.file",
+                "jetstream.store.file.segment");
         streamRow(
                 "jetstream.engine.storage",
                 "jetstream.engine.log",
