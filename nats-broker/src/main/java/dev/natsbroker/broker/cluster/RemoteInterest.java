@@ -127,10 +127,4 @@ public final class RemoteInterest {
             loop.executeNext(() -> removeFrom(gone, to));
         }
     }
-
-    /** The subscription with this subject and queue group, or null. */
-    @Nullable
-    Subscription find(byte[] subject, byte @Nullable [] queue) {
-        return subscriptions.get(new InterestKey(subject, queue, null));
-    }
 }

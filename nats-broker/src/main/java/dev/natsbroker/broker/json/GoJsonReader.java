@@ -4,7 +4,6 @@ import dev.natsbroker.broker.text.GoQuote;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.Base64;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -83,17 +82,6 @@ public final class GoJsonReader {
             throw mismatch("string");
         }
         return string();
-    }
-
-    byte[] readBytes() {
-        if (b[at] != '"') {
-            throw mismatch("[]uint8");
-        }
-        try {
-            return Base64.getDecoder().decode(string());
-        } catch (IllegalArgumentException e) {
-            throw new GoJsonException("illegal base64 data");
-        }
     }
 
     Instant readTime() {

@@ -46,14 +46,6 @@ public final class JsonType<V extends @Nullable Object> {
     public static final JsonType<Long> UINT64 = scalar(
             (json, value) -> json.writeRawValue(Long.toUnsignedString(value)), GoJsonReader::readUnsigned, () -> 0L);
 
-    /** A Go {@code []byte}: base64. */
-    public static final JsonType<byte[]> BYTES = new JsonType<>(
-            JsonGenerator::writeBinary,
-            GoJsonReader::readBytes,
-            bytes -> bytes.length == 0,
-            NullRule.CLEAR,
-            () -> new byte[0]);
-
     /** A Go {@code time.Time}, never left out; the zero time is {@link GoTime#ZERO}. */
     public static final JsonType<Instant> TIME = new JsonType<>(
             (json, time) -> json.writeString(GoJson.text(time)),

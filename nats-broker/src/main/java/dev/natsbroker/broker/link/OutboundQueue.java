@@ -168,11 +168,6 @@ final class OutboundQueue {
         return pendingBytes;
     }
 
-    /** Whether nothing waits here; the socket's buffer may still hold something. */
-    boolean isEmpty() {
-        return first == null;
-    }
-
     /** Drops everything that waits here. */
     void discard() {
         Chunk.release(first);

@@ -48,14 +48,6 @@ public final class SubjectTransform {
         return compile(source, destination, true);
     }
 
-    public String source() {
-        return sourceText;
-    }
-
-    public String destination() {
-        return destinationText;
-    }
-
     /**
      * Whether the source stands for this published subject. Unlike in a subscription, a token {@code >} in the subject
      * is matched by {@code >} only.

@@ -148,11 +148,6 @@ public final class Consumer implements StreamListener {
         return created;
     }
 
-    /** Its stream. */
-    public Stream stream() {
-        return context.stream;
-    }
-
     /** How far it has come; not to be changed by others. */
     public ConsumerState state() {
         return state;

@@ -96,11 +96,6 @@ final class PushDelivery {
         return open;
     }
 
-    /** Whether somebody listened when it was looked last. */
-    boolean wasOpen() {
-        return open;
-    }
-
     /** Since when nobody listens. */
     long lostNanos() {
         return lostNanos;

@@ -44,10 +44,6 @@ final class ResettableTimer {
         in(nanos);
     }
 
-    boolean isSet() {
-        return timer != null;
-    }
-
     void cancel() {
         timers.cancel(timer);
         timer = null;

@@ -92,10 +92,6 @@ final class JournalFile {
         return id;
     }
 
-    Path path() {
-        return path;
-    }
-
     long capacity() {
         return capacity;
     }

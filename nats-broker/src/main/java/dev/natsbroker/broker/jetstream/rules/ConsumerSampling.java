@@ -4,13 +4,8 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.text.GoQuote;
 
 /** How many acknowledgements of a consumer are reported: {@code "25"} or {@code "25%"}. */
-public final class ConsumerSampling {
+final class ConsumerSampling {
     private ConsumerSampling() {}
-
-    /** The percentage, 0 for none; the text has passed the rules. */
-    public static int percentOf(String frequency) {
-        return frequency.isEmpty() ? 0 : Integer.parseInt(number(frequency));
-    }
 
     static void check(String frequency) {
         if (frequency.isEmpty()) {

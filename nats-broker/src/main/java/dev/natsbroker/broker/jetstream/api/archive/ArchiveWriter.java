@@ -65,11 +65,6 @@ public final class ArchiveWriter {
         frame();
     }
 
-    /** The number of bytes that can be taken. */
-    public int available() {
-        return framed.size();
-    }
-
     /** Takes what was written so far. */
     public byte[] take() {
         byte[] taken = framed.toByteArray();

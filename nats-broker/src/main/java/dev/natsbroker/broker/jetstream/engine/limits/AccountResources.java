@@ -76,11 +76,6 @@ public final class AccountResources {
         share = latest;
     }
 
-    /** The limits of streams with so many replicas. */
-    JetStreamAccountOptions limitsOf(int replicas) {
-        return limits.tiers().getOrDefault("R" + replicas, limits);
-    }
-
     /** Why {@code bytes} more cannot be stored in a stream with so many replicas, or null if they can. Any thread. */
     public StreamHost.@Nullable Refusal spaceFor(boolean memory, long bytes, int replicas) {
         if ((missingTiers & 1 << replicas) != 0) {

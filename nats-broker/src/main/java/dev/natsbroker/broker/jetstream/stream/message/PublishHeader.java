@@ -83,11 +83,6 @@ public enum PublishHeader {
         return headerName;
     }
 
-    /** The name's bytes; not to be changed. */
-    byte[] bytes() {
-        return bytes;
-    }
-
     /** The header with that name, or null if it is none of these. */
     static @Nullable PublishHeader of(byte[] source, int offset, int length) {
         if (length >= LENGTH_MAX) {

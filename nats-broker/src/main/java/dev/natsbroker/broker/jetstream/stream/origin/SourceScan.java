@@ -20,7 +20,6 @@ final class SourceScan {
     private final StreamContext context;
     private final ReadableStore store;
     private final List<SourceLink> wanted;
-    private final List<SourceLink> all;
     private final Runnable onEnd;
     private final StoredMessage message = new StoredMessage();
     private final PublishHeaders headers = new PublishHeaders();
@@ -30,13 +29,8 @@ final class SourceScan {
     SourceScan(StreamContext context, List<SourceLink> links, Runnable onEnd) {
         this.context = context;
         this.store = context.store();
-        this.all = List.copyOf(links);
         this.wanted = new ArrayList<>(links);
         this.onEnd = onEnd;
-    }
-
-    List<SourceLink> links() {
-        return all;
     }
 
     void cancel() {

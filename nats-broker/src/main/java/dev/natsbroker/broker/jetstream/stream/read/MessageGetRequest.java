@@ -71,13 +71,6 @@ public final class MessageGetRequest {
         return GoJsonReader.read(json, unknown, FIELDS, new MessageGetRequest());
     }
 
-    /** A request for the last message of a subject, which may have wildcards. */
-    static MessageGetRequest lastOf(String subject) {
-        MessageGetRequest request = new MessageGetRequest();
-        request.lastBySubject = subject;
-        return request;
-    }
-
     /** Whether it names nothing to get. */
     boolean isEmpty() {
         return sequence == 0
