@@ -15,24 +15,24 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * The properties below {@code nats.broker} that {@link NatsBrokerProperties} has no component for. That record and those nested in it are
  * released, and each new component would add a constructor to their one file. {@link BoundProperties} binds both from the same names.
  *
- * @param operator JWTs of the operators who vouch for accounts, or the files that hold them.
- * @param trustedKeys Public keys of such operators, in place of their JWTs.
- * @param resolver Where the JWTs of accounts come from.
- * @param resolverPreload JWTs of accounts by their public keys.
- * @param resolverTls TLS of the requests of a URL resolver, with the same properties as that of the client listener.
- * @param resolverPinnedAccounts Public keys of the accounts that users may log in to. All by default.
- * @param defaultSentinel JWT of the bearer user that clients without one log in as.
- * @param proxies Proxies that vouch for connections.
+ * @param operator Operator JWTs, or the paths of their files.
+ * @param trustedKeys Public keys of trusted operators, instead of their JWTs.
+ * @param resolver Resolver of account JWTs.
+ * @param resolverPreload Account JWTs by public key.
+ * @param resolverTls TLS settings of a URL resolver. Takes the same properties as the client listener.
+ * @param resolverPinnedAccounts Public keys of the only accounts that accept connections. All by default.
+ * @param defaultSentinel Bearer user JWT for clients that connect without a JWT.
+ * @param proxies Trusted proxies.
  * @param ocsp OCSP stapling for clients.
- * @param defaultJsDomain JetStream domain that the plain requests of an account go to, by account.
+ * @param defaultJsDomain Default JetStream domain by account.
  * @param authorization Users of the default account.
  * @param accounts Accounts by name.
- * @param tls TLS of the client listener.
- * @param jetstream Streams, consumers, key-value and object stores.
- * @param websocket Port for clients that connect by WebSocket.
+ * @param tls TLS settings of the client listener.
+ * @param jetstream JetStream settings.
+ * @param websocket WebSocket listener.
  * @param cluster Cluster that the server belongs to.
- * @param leafNodes Servers that extend this one.
- * @param gateway Connections to other clusters.
+ * @param leafNodes Leaf node connections.
+ * @param gateway Gateways to other clusters.
  */
 @ConfigurationProperties(prefix = NatsBrokerProperties.PREFIX, ignoreUnknownFields = false)
 record AdditionalProperties(
@@ -64,14 +64,14 @@ record AdditionalProperties(
     /**
      * Where the JWTs of accounts come from.
      *
-     * @param type Kind of the resolver: memory, full, cache, or URL(https://host/jwt/v1/accounts/).
-     * @param dir Folder of a full resolver.
+     * @param type Resolver type: memory, full, cache, or URL(https://host/jwt/v1/accounts/).
+     * @param dir Directory of a full resolver.
      * @param allowDelete Whether operators may delete accounts.
      * @param hardDelete Whether the files of deleted accounts are removed instead of renamed.
-     * @param interval Time between two comparisons with the other servers. One minute by default.
+     * @param interval Interval between synchronizations with the other servers. One minute by default.
      * @param limit Maximum number of accounts. No limit by default, and 1000 in a cache.
-     * @param ttl Time that an account stays in a cache. No limit by default.
-     * @param timeout Time for other servers to answer. Nine tenths of the time to authenticate by default.
+     * @param ttl Time for which an account is cached. No limit by default.
+     * @param timeout Timeout of a lookup on other servers. 90% of the authentication timeout by default.
      */
     record Resolver(
             @Nullable String type,
@@ -86,7 +86,7 @@ record AdditionalProperties(
     /**
      * Proxies that vouch for connections.
      *
-     * @param trusted Proxies whose signature is accepted, each with its public NKey as key.
+     * @param trusted Trusted proxies, each identified by its public NKey.
      */
     record Proxies(@DefaultValue List<Proxy> trusted) {}
 
@@ -100,16 +100,16 @@ record AdditionalProperties(
     /**
      * OCSP stapling for clients.
      *
-     * @param mode Certificates that come with the answer of their authority: never, auto, must or always.
+     * @param mode OCSP stapling mode: never, auto, must or always.
      */
     record Ocsp(@DefaultValue("never") String mode) {}
 
     /**
      * Users of the default account.
      *
-     * @param authCallout Service that decides who may connect.
-     * @param proxyRequired Whether the single user or token has to connect through a trusted proxy.
-     * @param users Users with names or NKeys, in place of the single one.
+     * @param authCallout Auth callout settings.
+     * @param proxyRequired Whether the single user or token must connect through a trusted proxy.
+     * @param users Users with names or NKeys, instead of a single user.
      */
     record Authorization(
             @Nullable AuthCallout authCallout,
@@ -119,11 +119,11 @@ record AdditionalProperties(
     /**
      * Service that decides who may connect.
      *
-     * @param issuer Public key of the account that signs the answers.
-     * @param account Account in which the service listens. The default one if it is not set.
-     * @param authUsers Users that log in without the service, at least its own.
-     * @param xkey Public curve key for which requests are encrypted. None by default.
-     * @param allowedAccounts Accounts about whose users the service decides. All by default.
+     * @param issuer Public key of the account that signs the responses.
+     * @param account Account of the auth callout service. The default account if not set.
+     * @param authUsers Users that bypass the auth callout, including the service's own.
+     * @param xkey Public curve key with which requests are encrypted. None by default.
+     * @param allowedAccounts Accounts whose users are delegated to the service. All by default.
      */
     record AuthCallout(
             @Nullable String issuer,
@@ -137,7 +137,7 @@ record AdditionalProperties(
      *
      * @param user Name of the user.
      * @param nkey Public NKey.
-     * @param proxyRequired Whether the user has to connect through a trusted proxy.
+     * @param proxyRequired Whether the user must connect through a trusted proxy.
      */
     record User(
             @Nullable String user,
@@ -152,8 +152,8 @@ record AdditionalProperties(
     /**
      * Account.
      *
-     * @param nkey Public NKey, which is checked and gives a warning: a configured account is known by its name.
-     * @param limits What the connections of the account may use.
+     * @param nkey Public NKey. Validated but ignored with a warning, because a configured account is identified by its name.
+     * @param limits Connection limits of the account.
      * @param users Users of the account.
      */
     record Account(
@@ -180,27 +180,27 @@ record AdditionalProperties(
     /**
      * Port beside that of clients.
      *
-     * @param tls TLS of the port.
+     * @param tls TLS settings of the port.
      */
     record Port(@DefaultValue @NestedConfigurationProperty Tls tls) {}
 
     /**
      * TLS of a port.
      *
-     * @param ocspPeer Check whether the certificates of those who connect were revoked.
+     * @param ocspPeer OCSP verification of peer certificates.
      */
     record Tls(@NestedConfigurationProperty @Nullable OcspPeer ocspPeer) {}
 
     /**
      * Check whether the certificates of those who connect were revoked.
      *
-     * @param verify Whether their authorities are asked.
-     * @param caTimeout Time for a responder to answer.
-     * @param allowedClockskew Maximum difference between the clocks of this machine and a responder.
-     * @param warnOnly Whether a failed check only gives a warning.
-     * @param unknownIsGood Whether a certificate that the responder does not know is accepted.
-     * @param allowWhenCaUnreachable Whether a certificate is accepted when no responder answers.
-     * @param cacheTtlWhenNextUpdateUnset Time that an answer holds if it does not say so itself.
+     * @param verify Whether to check peer certificates with their OCSP responders.
+     * @param caTimeout Timeout for an OCSP responder.
+     * @param allowedClockskew Tolerated clock difference between this server and a responder.
+     * @param warnOnly Whether a failed check only logs a warning.
+     * @param unknownIsGood Whether to accept a certificate with the status unknown.
+     * @param allowWhenCaUnreachable Whether to accept a certificate when no responder is reachable.
+     * @param cacheTtlWhenNextUpdateUnset Cache time of a response without a next update time.
      */
     record OcspPeer(
             @Nullable Boolean verify,

@@ -12,25 +12,25 @@ import org.springframework.boot.context.properties.bind.Name;
 /**
  * Cluster that the server belongs to. Its text leaves the secrets out.
  *
- * @param name Name of the cluster. That of the other servers by default.
+ * @param name Name of the cluster. Adopted from the other servers by default.
  * @param host Address to bind to.
- * @param port Port for the other servers. Use 0 for no cluster, or -1 for any free one.
- * @param advertise Address told to the other servers in place of the one listened on, as host:port.
- * @param noAdvertise Whether clients are not told of the other servers.
- * @param routes URLs of other servers, such as nats://host:6222. One that knows the others is enough.
- * @param user User that the servers sign in as with each other.
- * @param password Password of that user.
- * @param authTimeout Time for a server to sign in.
- * @param tls TLS between the servers, with the same properties as that of the client listener.
- * @param permissions Subjects that the servers exchange messages of. All by default.
- * @param poolSize Number of connections to each server that accounts are spread over. Use -1 for a single one.
- * @param accounts Accounts with a connection of their own to each server.
- * @param connectBackoff Whether the pauses between attempts get longer.
- * @param pingInterval Time between two PINGs.
+ * @param port Route port. Use 0 to disable clustering, or -1 for a random port.
+ * @param advertise Address advertised to other servers instead of the listen address, as host:port.
+ * @param noAdvertise Whether to stop advertising the cluster's servers to clients.
+ * @param routes URLs of other servers, such as nats://host:6222. The rest are discovered.
+ * @param user User name for route authentication.
+ * @param password Password for route authentication.
+ * @param authTimeout Authentication timeout.
+ * @param tls TLS settings of routes. Takes the same properties as the client listener.
+ * @param permissions Subjects allowed on routes. All by default.
+ * @param poolSize Number of pooled routes to each server. Use -1 for a single route.
+ * @param accounts Accounts with a dedicated route to each server.
+ * @param connectBackoff Whether to increase the delay between connection attempts.
+ * @param pingInterval Interval between PINGs.
  * @param pingMax Number of unanswered PINGs before a connection is stale.
- * @param writeDeadline Maximum time for one write. That of clients by default.
- * @param connectRetries Number of further attempts to reach a server that others have told of. Use 0 for the default of 120.
- * @param writeTimeout What follows a missed write deadline. Routes always retry, so close only gives a warning.
+ * @param writeDeadline Timeout of a write. Defaults to the write deadline of clients.
+ * @param connectRetries Number of retries for a discovered route. Use 0 for the default of 120.
+ * @param writeTimeout Action when the write deadline passes. Routes always retry, so close only causes a warning.
  */
 public record ClusterProperties(
         @Nullable String name,
@@ -102,8 +102,8 @@ public record ClusterProperties(
     /**
      * Subjects that the servers of a cluster exchange messages of.
      *
-     * @param imported Subjects whose messages are wanted from the others.
-     * @param exported Subjects whose messages the others may have.
+     * @param imported Subjects to receive from other servers.
+     * @param exported Subjects to send to other servers.
      */
     public record Permissions(
             @DefaultValue @Name("import") @NestedConfigurationProperty

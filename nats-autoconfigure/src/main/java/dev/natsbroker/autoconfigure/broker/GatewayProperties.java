@@ -12,16 +12,16 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param name Name of the cluster that this server belongs to.
  * @param host Address to bind to.
- * @param port Port for the servers of other clusters. Use 0 for none, or -1 for any free one.
- * @param advertise Address told to other clusters in place of the one listened on, as host:port.
- * @param user User that the servers sign in as with each other.
- * @param password Password of that user.
- * @param authTimeout Time for a server to sign in.
- * @param tls TLS between the clusters, with the same properties as that of the client listener.
- * @param rejectUnknownCluster Whether only the clusters that are named here may connect.
- * @param connectBackoff Whether the pauses between attempts get longer.
- * @param gateways Other clusters. One that knows the others is enough.
- * @param writeDeadline Maximum time for one write. That of clients by default.
+ * @param port Gateway port. Use 0 to disable it, or -1 for a random port.
+ * @param advertise Address advertised to other clusters instead of the listen address, as host:port.
+ * @param user User name for gateway authentication.
+ * @param password Password for gateway authentication.
+ * @param authTimeout Authentication timeout.
+ * @param tls TLS settings of gateways. Takes the same properties as the client listener.
+ * @param rejectUnknownCluster Whether to accept only the configured clusters.
+ * @param connectBackoff Whether to increase the delay between connection attempts.
+ * @param gateways Remote clusters. The rest are discovered.
+ * @param writeDeadline Timeout of a write. Defaults to the write deadline of clients.
  */
 public record GatewayProperties(
         @Nullable String name,

@@ -12,19 +12,19 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * Leaf nodes: servers that extend this one, and servers that this one extends.
  *
  * @param host Address to bind to.
- * @param port Port for leaf nodes. Use 0 for none, or -1 for any free one.
- * @param advertise Address told to leaf nodes in place of the one listened on, as host:port.
- * @param noAdvertise Whether leaf nodes are not told of the other servers of the cluster.
- * @param users Users that may connect as leaf nodes. Those that may connect as clients by default.
- * @param authTimeout Time for a leaf node to sign in.
- * @param tls TLS of the port, with the same properties as that of the client listener.
- * @param isolateLeafnodeInterest Whether leaf nodes are not told of each other.
- * @param reconnect Pause before a lost server is connected to again.
- * @param minVersion Oldest version of a server that may connect, such as 2.8.0. All by default.
- * @param remotes Servers that this one connects to as a leaf node.
- * @param account Account of leaf nodes that connect without a login. The default one if it is not set.
- * @param dialTimeout Maximum time for one attempt to connect to a remote. One second by default.
- * @param writeDeadline Maximum time for one write. That of clients by default.
+ * @param port Leaf node port. Use 0 to disable it, or -1 for a random port.
+ * @param advertise Address advertised to leaf nodes instead of the listen address, as host:port.
+ * @param noAdvertise Whether to stop advertising the cluster's servers to leaf nodes.
+ * @param users Users that may connect as leaf nodes. Defaults to the client users.
+ * @param authTimeout Authentication timeout.
+ * @param tls TLS settings of the port. Takes the same properties as the client listener.
+ * @param isolateLeafnodeInterest Whether to stop forwarding interest between leaf node connections.
+ * @param reconnect Delay before reconnecting to a remote.
+ * @param minVersion Minimum server version of a leaf node, such as 2.8.0. Any by default.
+ * @param remotes Hubs that this server connects to as a leaf node.
+ * @param account Account of leaf nodes that connect without authentication. The default account if not set.
+ * @param dialTimeout Timeout of a connection attempt to a remote. One second by default.
+ * @param writeDeadline Timeout of a write. Defaults to the write deadline of clients.
  */
 public record LeafNodesProperties(
         @DefaultValue("0.0.0.0") String host,
@@ -83,9 +83,9 @@ public record LeafNodesProperties(
      * @param user Name of the user.
      * @param password Password, plain or bcrypt.
      * @param nkey Public NKey.
-     * @param account Account that the leaf node extends. The default one if it is not set.
-     * @param permissions What the leaf node may publish and subscribe to.
-     * @param proxyRequired Whether the leaf node has to connect through a trusted proxy.
+     * @param account Account that the leaf node is bound to. The default account if not set.
+     * @param permissions Publish and subscribe permissions of the leaf node.
+     * @param proxyRequired Whether the leaf node must connect through a trusted proxy.
      */
     public record User(
             @Nullable String user,
@@ -119,21 +119,21 @@ public record LeafNodesProperties(
     /**
      * Server, or one of several of a cluster, that this server connects to. Its text leaves the secrets out.
      *
-     * @param urls Where it is, such as nats-leaf://host:7422. One after the other is tried.
-     * @param account Account of this server that is extended. The default one if it is not set.
-     * @param credentials File with the JWT and the seed of a user.
-     * @param nkey Seed of the NKey that this server signs in with.
-     * @param tls TLS of the connection.
-     * @param hub Whether this server is the hub although it connects.
-     * @param denyImports Subjects whose messages are not wanted from there.
-     * @param denyExports Subjects whose messages do not go there.
-     * @param noRandomize Whether the URLs are tried in their order.
-     * @param isolateLeafnodeInterest Whether the other server is not told of the other leaf nodes of this one.
-     * @param requestIsolation Whether the other server is asked not to tell this one of its other leaf nodes.
-     * @param ignoreDiscoveredServers Whether only these URLs are tried, and none that the other server tells of.
-     * @param disabled Whether the remote is checked but not connected to.
-     * @param dialTimeout Maximum time for one attempt to connect. That of all remotes by default.
-     * @param firstInfoTimeout Further time for the other server to send its INFO.
+     * @param urls URLs of the remote, such as nats-leaf://host:7422. Tried in turn.
+     * @param account Local account of the connection. The default account if not set.
+     * @param credentials Credentials file with a user JWT and seed.
+     * @param nkey NKey seed with which this server authenticates.
+     * @param tls TLS settings of the connection.
+     * @param hub Whether this server acts as the hub, although it opens the connection.
+     * @param denyImports Subjects not to receive from the remote.
+     * @param denyExports Subjects not to send to the remote.
+     * @param noRandomize Whether to try the URLs in their configured order.
+     * @param isolateLeafnodeInterest Whether to withhold the interest of this server's other leaf nodes from the remote.
+     * @param requestIsolation Whether to ask the remote to withhold the interest of its other leaf nodes.
+     * @param ignoreDiscoveredServers Whether to ignore the servers that the remote advertises.
+     * @param disabled Whether to validate the remote without connecting to it.
+     * @param dialTimeout Timeout of a connection attempt. Defaults to the dial timeout of all remotes.
+     * @param firstInfoTimeout Additional time to wait for the remote's first INFO.
      */
     public record Remote(
             @DefaultValue List<String> urls,

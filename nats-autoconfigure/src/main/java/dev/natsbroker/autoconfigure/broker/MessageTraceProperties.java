@@ -5,8 +5,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Tracing of the messages of an account whose traceparent header says that they are sampled.
  *
- * @param dest Subject of the reports.
- * @param sampling Percentage of these messages that are traced.
+ * @param dest Subject for trace events.
+ * @param sampling Percentage of sampled messages to trace.
  */
 public record MessageTraceProperties(
         @DefaultValue("") String dest, @DefaultValue("100") int sampling) {}

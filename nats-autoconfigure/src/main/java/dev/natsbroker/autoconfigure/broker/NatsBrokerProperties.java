@@ -21,53 +21,54 @@ import org.springframework.util.unit.DataSize;
  * meaning, defaults and limits. An unknown name is an error: a misspelt {@code authorization} must not leave the broker open.
  *
  * @param enabled Whether to run a broker in the application.
- * @param embeddedMode Whether to run a broker in the application for the application itself, on a free local port and with JetStream. It gives way to nats.servers, unless this is always.
- * @param configFile Configuration file in the language of nats.conf, whose values win over the properties.
+ * @param embeddedMode Whether to run a broker for the application's own use, on a random local port and with JetStream. Ignored if
+ *     nats.servers is set, unless the value is always.
+ * @param configFile Configuration file in nats.conf syntax. Its values override the properties.
  * @param host Address to bind to.
- * @param port Port for clients. Use 0 or -1 for any free one.
- * @param proxyProtocol Whether a PROXY protocol header may precede the bytes of a client.
- * @param serverName Name of the server, one word. The generated id of the server by default.
- * @param clientAdvertise Address told to clients in place of the one listened on, as host:port.
- * @param serverTags Labels of the server.
- * @param serverMetadata Free texts about the server.
- * @param featureFlags Switches of the server by name.
- * @param maxConnections Maximum number of client connections. Use -1 to refuse all.
+ * @param port Client port. Use 0 or -1 for a random port.
+ * @param proxyProtocol Whether to accept a PROXY protocol header on client connections.
+ * @param serverName Name of the server, without spaces. Defaults to the generated server id.
+ * @param clientAdvertise Address advertised to clients instead of the listen address, as host:port.
+ * @param serverTags Tags of the server.
+ * @param serverMetadata Arbitrary metadata of the server.
+ * @param featureFlags Feature flags by name.
+ * @param maxConnections Maximum number of client connections. Use -1 to reject all.
  * @param maxControlLine Maximum size of a protocol line.
  * @param maxPayload Maximum size of a message, headers included.
- * @param maxPending Maximum amount of data queued for a client before it is cut off as a slow consumer.
+ * @param maxPending Maximum amount of data buffered for a client before it is closed as a slow consumer.
  * @param maxSubscriptions Maximum number of subscriptions of a connection. No limit by default.
  * @param maxSubTokens Maximum number of tokens in the subject of a subscription, at most 255. No limit by default.
- * @param maxClosedClients Maximum number of closed connections that the monitoring remembers.
- * @param noHeaderSupport Whether messages with headers are refused.
- * @param noFastProducerStall Whether messages for a full client are dropped instead of slowing their publisher.
- * @param disableSublistCache Whether the receivers of each message are looked up without a cache.
- * @param ping Checks of idle connections.
- * @param writeDeadline Maximum time for one write to a client.
- * @param writeTimeout What follows a missed write deadline.
- * @param lameDuck Stop that gives clients time to move on.
- * @param log What is logged.
- * @param httpHost Address that the monitoring binds to. That of the client listener by default.
- * @param httpPort Port of the monitoring over HTTP. Use -1 for any free one. Off by default.
- * @param httpsPort Port of the monitoring over HTTPS. Use -1 for any free one. Off by default.
- * @param httpBasePath Path before the names of the monitoring endpoints.
- * @param httpStatusPage Whether the index page of monitoring also shows the state of the server.
+ * @param maxClosedClients Maximum number of closed connections kept for monitoring.
+ * @param noHeaderSupport Whether to reject messages with headers.
+ * @param noFastProducerStall Whether to drop messages for a client whose buffer is full, instead of stalling the publisher.
+ * @param disableSublistCache Whether to disable the subscription cache. Accepted without effect.
+ * @param ping Detection of stale connections.
+ * @param writeDeadline Timeout of a write to a client.
+ * @param writeTimeout Action when the write deadline passes.
+ * @param lameDuck Lame duck mode settings.
+ * @param log Logging settings.
+ * @param httpHost Address that the monitoring endpoints bind to. Defaults to that of the client listener.
+ * @param httpPort HTTP port of the monitoring endpoints. Use -1 for a random port. Disabled by default.
+ * @param httpsPort HTTPS port of the monitoring endpoints. Use -1 for a random port. Disabled by default.
+ * @param httpBasePath Path prefix of the monitoring endpoints.
+ * @param httpStatusPage Whether the monitoring index page shows the live status of the server.
  * @param metrics Meters of the broker.
- * @param pidFile File of the server process that receives its id.
- * @param portsFileDir Folder that receives the ports file of the server process.
+ * @param pidFile File to which the server process writes its id.
+ * @param portsFileDir Directory to which the server process writes its ports file.
  * @param authorization Users of the default account.
- * @param noAuthUser User that a client without credentials becomes.
+ * @param noAuthUser User assigned to clients without credentials.
  * @param accounts Accounts by name.
  * @param mappings Subject mappings of the default account.
- * @param systemAccount Name of the account for system events. $SYS by default.
- * @param noSystemAccount Whether there is no system account.
- * @param tls TLS of the client listener.
- * @param allowNonTls Whether clients may stay in plain text although there is TLS.
- * @param jetstream Streams, consumers, key-value and object stores.
- * @param engine Use of the machine.
- * @param websocket Port for clients that connect by WebSocket.
+ * @param systemAccount Name of the system account. $SYS by default.
+ * @param noSystemAccount Whether to run without a system account.
+ * @param tls TLS settings of the client listener.
+ * @param allowNonTls Whether to also accept clients without TLS when TLS is configured.
+ * @param jetstream JetStream settings.
+ * @param engine Threads and network transport.
+ * @param websocket WebSocket listener.
  * @param cluster Cluster that the server belongs to.
- * @param leafNodes Servers that extend this one, and servers that this one extends.
- * @param gateway Connections to other clusters.
+ * @param leafNodes Leaf node connections.
+ * @param gateway Gateways to other clusters.
  */
 @ConfigurationProperties(prefix = NatsBrokerProperties.PREFIX, ignoreUnknownFields = false)
 public record NatsBrokerProperties(
@@ -232,7 +233,7 @@ public record NatsBrokerProperties(
     /**
      * Checks of idle connections.
      *
-     * @param interval Time between two PINGs of the server.
+     * @param interval Interval between the server's PINGs.
      * @param max Number of unanswered PINGs before a connection is stale.
      */
     public record Ping(
@@ -242,8 +243,8 @@ public record NatsBrokerProperties(
     /**
      * Stop that gives clients time to move on.
      *
-     * @param duration Time over which the clients are closed.
-     * @param gracePeriod Time before the first client is closed.
+     * @param duration Period over which lame duck mode closes the clients.
+     * @param gracePeriod Delay before the first client is closed.
      */
     public record LameDuck(
             @DefaultValue("2m") Duration duration,
@@ -253,12 +254,12 @@ public record NatsBrokerProperties(
      * What is logged. In an application the lines go to its own log; where they are written and how they look is only for the
      * server process.
      *
-     * @param debug Whether debug lines are written.
-     * @param trace Whether the protocol is traced.
-     * @param traceVerbose Whether the system account is traced, too.
-     * @param traceHeaders Whether message headers are traced.
-     * @param time Whether the lines of the server process carry the time.
-     * @param timeUtc Whether the time is UTC instead of local.
+     * @param debug Whether to log debug output.
+     * @param trace Whether to trace the protocol.
+     * @param traceVerbose Whether to trace the protocol. Same as trace, because internal messages are not traced.
+     * @param traceHeaders Whether to trace message headers.
+     * @param time Whether the server process logs timestamps.
+     * @param timeUtc Whether timestamps use UTC instead of local time.
      * @param file Log file of the server process. Standard error by default.
      * @param sizeLimit Size at which the log file is rotated. Never by default.
      * @param maxFiles Maximum number of rotated log files. All are kept by default.
@@ -286,9 +287,9 @@ public record NatsBrokerProperties(
      * @param user Name of the single user.
      * @param password Password of the single user, plain or bcrypt.
      * @param token Single token, plain or bcrypt.
-     * @param timeout Time to authenticate. Two seconds by default, with TLS one more than its timeout.
-     * @param users Users with names or NKeys, in place of the single one.
-     * @param defaultPermissions Permissions of users that have none of their own.
+     * @param timeout Authentication timeout. Defaults to two seconds, or with TLS to the TLS timeout plus one second.
+     * @param users Users with names or NKeys, instead of a single user.
+     * @param defaultPermissions Permissions of users without their own.
      */
     public record Authorization(
             @Nullable String user,
@@ -310,8 +311,8 @@ public record NatsBrokerProperties(
      * @param user Name of the user.
      * @param password Password, plain or bcrypt.
      * @param nkey Public NKey.
-     * @param permissions What the user may do.
-     * @param allowedConnectionTypes Kinds of connections the user may use. All by default.
+     * @param permissions Permissions of the user.
+     * @param allowedConnectionTypes Connection types that the user may use. All by default.
      */
     public record User(
             @Nullable String user,
@@ -329,9 +330,9 @@ public record NatsBrokerProperties(
     /**
      * What a user may publish and subscribe to.
      *
-     * @param publish Subjects of published messages.
-     * @param subscribe Subjects of subscriptions, or a subject and a queue group.
-     * @param allowResponses Permission to answer received requests.
+     * @param publish Publish permissions.
+     * @param subscribe Subscribe permissions. An entry is a subject, or a subject and a queue group.
+     * @param allowResponses Permission to respond to received requests.
      */
     public record Permissions(
             @DefaultValue Subjects publish,
@@ -350,8 +351,8 @@ public record NatsBrokerProperties(
     /**
      * Permission to answer received requests.
      *
-     * @param max Number of responses to a request. Use -1 for no limit.
-     * @param expires Time to respond in. Use a negative one for no limit.
+     * @param max Maximum number of responses to a request. Use -1 for no limit.
+     * @param expires Time for which a response is allowed. Use a negative value for no limit.
      */
     public record AllowResponses(
             @DefaultValue("1") int max, @DefaultValue("2m") Duration expires) {}
@@ -360,12 +361,12 @@ public record NatsBrokerProperties(
      * Account, whose subjects are apart from those of all others.
      *
      * @param users Users of the account.
-     * @param defaultPermissions Permissions of users that have none of their own.
-     * @param limits What the connections of the account may use.
+     * @param defaultPermissions Permissions of users without their own.
+     * @param limits Connection limits of the account.
      * @param mappings Subject mappings of the account.
-     * @param jetstream JetStream of the account. None by default.
-     * @param exports What the account offers to others.
-     * @param imports What the account uses of others.
+     * @param jetstream JetStream settings of the account. Disabled by default.
+     * @param exports Streams and services that the account exports.
+     * @param imports Streams and services that the account imports.
      * @param msgTrace Tracing of messages with a sampled traceparent header. None by default.
      */
     public record Account(
@@ -399,7 +400,7 @@ public record NatsBrokerProperties(
      *
      * @param maxConnections Maximum number of client connections. No limit by default.
      * @param maxSubscriptions Maximum number of subscriptions of a connection. No limit by default.
-     * @param maxPayload Maximum size of a message. No limit of its own by default.
+     * @param maxPayload Maximum size of a message. Defaults to the server's limit.
      */
     public record AccountLimits(
             @DefaultValue("-1") int maxConnections,
@@ -428,9 +429,9 @@ public record NatsBrokerProperties(
     /**
      * Meters of JetStream.
      *
-     * @param enabled Whether JetStream has meters.
-     * @param maxStreams Number of streams with meters of their own, those with the most messages first. Limits accounts, too.
-     * @param maxConsumers Number of consumers with meters of their own, those with the most messages to deliver first.
+     * @param enabled Whether to enable JetStream meters.
+     * @param maxStreams Maximum number of streams, and of accounts, with individual meters. Those with the most messages are chosen.
+     * @param maxConsumers Maximum number of consumers with individual meters. Those with the most pending messages are chosen.
      */
     public record JetStreamMetrics(
             @DefaultValue("true") boolean enabled,
@@ -440,15 +441,15 @@ public record NatsBrokerProperties(
     /**
      * JetStream of an account.
      *
-     * @param enabled Whether the account has JetStream.
-     * @param maxMemory Maximum size of all streams in memory. No limit by default.
-     * @param maxFile Maximum size of all streams in files. No limit by default.
+     * @param enabled Whether JetStream is enabled for the account.
+     * @param maxMemory Maximum total size of memory streams. No limit by default.
+     * @param maxFile Maximum total size of file streams. No limit by default.
      * @param maxStreams Maximum number of streams. Use -1 for no limit.
-     * @param maxConsumers Maximum number of consumers. Use -1 for no limit.
+     * @param maxConsumers Maximum number of consumers per stream. Use -1 for no limit.
      * @param maxAckPending Maximum number of unacknowledged messages of a consumer. Use -1 for no limit.
-     * @param maxBytesRequired Whether each stream has to say how many bytes it may use.
-     * @param memoryMaxStreamBytes Maximum size that a stream in memory may ask for. No limit by default.
-     * @param diskMaxStreamBytes Maximum size that a stream in files may ask for. No limit by default.
+     * @param maxBytesRequired Whether every stream must set a maximum size.
+     * @param memoryMaxStreamBytes Upper limit for the maximum size of a memory stream. No limit by default.
+     * @param diskMaxStreamBytes Upper limit for the maximum size of a file stream. No limit by default.
      */
     public record AccountJetStream(
             @DefaultValue("true") boolean enabled,
@@ -464,9 +465,9 @@ public record NatsBrokerProperties(
     /**
      * Subject mapping.
      *
-     * @param source Subject that is mapped, with wildcards or without.
-     * @param destination Where all of its messages go.
-     * @param destinations Where its messages go by weight, in place of the single destination.
+     * @param source Source subject, which may contain wildcards.
+     * @param destination Destination of all matching messages.
+     * @param destinations Weighted destinations, instead of a single destination.
      */
     public record Mapping(
             String source,
@@ -478,7 +479,7 @@ public record NatsBrokerProperties(
      *
      * @param destination Subject or transform.
      * @param weight Share of the messages in percent.
-     * @param cluster Name of the cluster it applies in. Any by default.
+     * @param cluster Name of the cluster in which the destination applies. Any by default.
      */
     public record Destination(
             String destination,
@@ -488,22 +489,23 @@ public record NatsBrokerProperties(
     /**
      * TLS of the client listener, from PEM files or an SSL bundle.
      *
-     * @param bundle Name of the SSL bundle with the key and the trusted certificates, in place of files.
+     * @param bundle Name of the SSL bundle with the key and the trusted certificates, instead of files.
      * @param certFile Certificate chain of the server, PEM.
      * @param keyFile Private key of the certificate, PEM.
-     * @param caFile Certificates that those of clients are checked against, PEM. The system's by default.
-     * @param certs Certificates with their keys, in place of the single one.
+     * @param caFile CA certificates for verifying clients, PEM. Defaults to the system's.
+     * @param certs Certificates with their keys, instead of a single certificate.
      * @param verify Whether clients must present a valid certificate.
-     * @param verifyAndMap Whether the certificate of a client also names its user.
-     * @param insecure Whether the certificate of a client is not checked.
-     * @param cipherSuites Names of the cipher suites in order of preference. Those of the bundle or the JDK by default.
-     * @param allowInsecureCipherSuites Whether weak cipher suites may be listed.
+     * @param verifyAndMap Whether to require a client certificate and map it to a user.
+     * @param insecure Whether to skip certificate verification.
+     * @param cipherSuites Cipher suites in order of preference. Defaults to those of the bundle or the JDK.
+     * @param allowInsecureCipherSuites Whether to allow weak cipher suites.
      * @param curvePreferences Names of the key exchange groups in order of preference.
-     * @param minVersion Oldest protocol version, 1.2 or 1.3.
-     * @param timeout Time for the handshake.
-     * @param handshakeFirst Whether the handshake comes before INFO. Use true, false, auto, or the time to wait for it.
+     * @param minVersion Minimum protocol version, 1.2 or 1.3.
+     * @param timeout Handshake timeout.
+     * @param handshakeFirst Whether to perform the handshake before sending INFO. Use true, false, auto, or the delay before falling back
+     *     to INFO first.
      * @param connectionRateLimit Maximum number of handshakes per second. No limit by default.
-     * @param pinnedCerts SHA-256 of accepted public keys of clients, as hexadecimal digits. Any by default.
+     * @param pinnedCerts Hexadecimal SHA-256 fingerprints of accepted client public keys. Any by default.
      */
     public record Tls(
             @Nullable String bundle,
@@ -534,21 +536,20 @@ public record NatsBrokerProperties(
     /**
      * JetStream of the server: streams, consumers, key-value and object stores.
      *
-     * @param enabled Whether the broker has JetStream. It has if any other property of this block is set, unless this is false.
-     * @param storeDir Folder of the data, which lies in its subfolder jetstream. In the folder for temporary files by default.
-     * @param maxMemoryStore Maximum size of all streams in memory. What the Java heap can hold by default.
-     * @param maxFileStore Maximum size of all streams in files. Three quarters of the free disk by default.
+     * @param enabled Whether JetStream is enabled. Defaults to true if any other JetStream property is set.
+     * @param storeDir Store directory, whose subdirectory jetstream holds the data. Defaults to a temporary directory.
+     * @param maxMemoryStore Maximum total size of memory streams. Defaults to what the Java heap can hold.
+     * @param maxFileStore Maximum total size of file streams. Defaults to 75% of the free disk space.
      * @param domain Name of the JetStream domain. None by default.
-     * @param syncInterval When stored messages are forced to the disk. Use always, to do so before they are acknowledged, or an
-     *     interval, to acknowledge before.
-     * @param strict Whether API requests with unknown fields are errors.
-     * @param limits What streams and consumers may ask for.
-     * @param requestQueueLimit Maximum number of API requests that wait.
-     * @param infoQueueLimit Maximum number of API requests for information that wait. That of all requests by default.
-     * @param maxBufferedMsgs Maximum number of messages that wait for a stream.
-     * @param maxBufferedSize Maximum size of messages that wait for a stream.
-     * @param uniqueTag Prefix of the server tag that the replicas of a stream must not share.
-     * @param lanes Number of threads that own streams. Use 0 to choose by the machine.
+     * @param syncInterval Interval between syncs to disk. Use always to sync each message before it is acknowledged.
+     * @param strict Whether to reject API requests with unknown fields.
+     * @param limits Limits for streams and consumers.
+     * @param requestQueueLimit Maximum number of queued API requests.
+     * @param infoQueueLimit Maximum number of queued info requests. Defaults to the request queue limit.
+     * @param maxBufferedMsgs Maximum number of messages queued for a stream.
+     * @param maxBufferedSize Maximum size of the messages queued for a stream.
+     * @param uniqueTag Prefix of a server tag that must differ between the replicas of a stream.
+     * @param lanes Number of dedicated threads for streams. Use 0 to choose automatically.
      */
     public record JetStream(
             @DefaultValue("false") boolean enabled,
@@ -570,11 +571,11 @@ public record NatsBrokerProperties(
      * What streams and consumers of all accounts may ask for.
      *
      * @param maxAckPending Maximum number of unacknowledged messages of a consumer. No limit by default.
-     * @param maxRequestBatch Maximum number of messages of a pull. No limit by default.
-     * @param duplicateWindow Longest window in which a stream looks for duplicates. No limit by default.
-     * @param defaultMaxConsumers Maximum number of consumers of a stream that sets no limit of its own.
-     * @param maxHaAssets Maximum number of replicated streams and consumers. No limit by default.
-     * @param batch What atomic batches may use.
+     * @param maxRequestBatch Maximum batch size of a pull request. No limit by default.
+     * @param duplicateWindow Maximum duplicate window of a stream. No limit by default.
+     * @param defaultMaxConsumers Maximum number of consumers per stream if neither the stream nor its account sets a limit.
+     * @param maxHaAssets Maximum number of replicated streams and consumers. Accepted without effect.
+     * @param batch Limits for atomic batches.
      */
     public record JetStreamLimits(
             @DefaultValue("0") int maxAckPending,
@@ -590,7 +591,7 @@ public record NatsBrokerProperties(
      * @param maxInflightPerStream Maximum number of open batches of a stream.
      * @param maxInflightTotal Maximum number of open batches of the server.
      * @param maxMsgs Maximum number of messages of a batch.
-     * @param timeout Time without a further message after which a batch is given up.
+     * @param timeout Idle time after which a batch is abandoned.
      */
     public record JetStreamBatch(
             @DefaultValue("50") int maxInflightPerStream,
@@ -601,7 +602,7 @@ public record NatsBrokerProperties(
     /**
      * Use of the machine.
      *
-     * @param eventLoops Number of threads that serve connections. Use 0 to choose by the machine.
+     * @param eventLoops Number of threads that serve connections. Use 0 to choose automatically.
      * @param transport Network transport.
      */
     public record Engine(

@@ -13,14 +13,14 @@ public final class SharingProperties {
     /**
      * What an account offers to others: a stream or a service.
      *
-     * @param stream Subject whose messages others may receive.
-     * @param service Subject to which others may send requests.
+     * @param stream Subject of the exported stream.
+     * @param service Subject of the exported service.
      * @param accounts Accounts that may import it. All by default.
-     * @param accountTokenPosition Place, from 1, of the wildcard that has to be the name of the account that imports.
-     * @param responseType Number of responses that a request gets.
-     * @param responseThreshold Maximum time for a response, or between two of them.
-     * @param latency Measurement of the service. None by default.
-     * @param allowTrace Whether traces of requests to the service go on in this account.
+     * @param accountTokenPosition Position, from 1, of the wildcard that must match the importing account's name.
+     * @param responseType Response type of the service.
+     * @param responseThreshold Timeout for a response, or between two responses.
+     * @param latency Latency tracking of the service. Disabled by default.
+     * @param allowTrace Whether traces of requests to the service continue in this account.
      */
     public record Export(
             @Nullable String stream,
@@ -35,21 +35,21 @@ public final class SharingProperties {
     /**
      * Measurement of a service.
      *
-     * @param sampling Percentage of the requests that are measured.
-     * @param subject Subject of the results.
+     * @param sampling Percentage of requests to measure.
+     * @param subject Subject for latency metrics.
      */
     public record Latency(@DefaultValue("100") int sampling, String subject) {}
 
     /**
      * What an account uses of another one: a stream or a service.
      *
-     * @param account Account that exports it.
-     * @param stream Subject of the stream there.
-     * @param service Subject of the service there.
-     * @param to Subject here. The same by default.
-     * @param prefix Tokens before the subject of a stream.
-     * @param share Whether the service learns who asks.
-     * @param allowTrace Whether traces of messages of the stream go on in this account.
+     * @param account Exporting account.
+     * @param stream Subject of the stream in the exporting account.
+     * @param service Subject of the service in the exporting account.
+     * @param to Local subject. Defaults to the exported subject.
+     * @param prefix Prefix for the subjects of a stream.
+     * @param share Whether to share the requester's details with the service.
+     * @param allowTrace Whether traces of the stream's messages continue in this account.
      */
     public record Import(
             String account,

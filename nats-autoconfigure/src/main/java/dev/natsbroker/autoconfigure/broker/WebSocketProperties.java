@@ -11,25 +11,25 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * Port for clients that connect by WebSocket. Its text leaves the secrets out.
  *
  * @param host Address to bind to.
- * @param port Port for WebSocket clients. Use 0 for none, or -1 for any free one.
- * @param advertise Address that servers of a cluster name to clients.
- * @param tls TLS of the port, with the same properties as that of the client listener.
- * @param noTls Whether the port may do without TLS.
- * @param sameOrigin Whether a web page must come from the host that it connects to.
- * @param allowedOrigins Web pages that may connect, such as https://example.com. All by default.
- * @param compression Whether messages are compressed for clients that offer it.
- * @param handshakeTimeout Time for TLS and the HTTP request. Use 0 for no limit.
- * @param pingInterval Time between two PINGs of the server. That of other clients by default.
- * @param headers Headers of the HTTP response.
+ * @param port WebSocket port. Use 0 to disable it, or -1 for a random port.
+ * @param advertise Address that the cluster advertises to clients.
+ * @param tls TLS settings of the port. Takes the same properties as the client listener.
+ * @param noTls Whether to allow the port without TLS.
+ * @param sameOrigin Whether the origin must match the scheme, host and port of the request.
+ * @param allowedOrigins Allowed origins, such as https://example.com. All by default.
+ * @param compression Whether to compress messages for clients that support it.
+ * @param handshakeTimeout Timeout of the TLS and HTTP handshake. Use 0 for none.
+ * @param pingInterval Interval between the server's PINGs. Defaults to that of other clients.
+ * @param headers Headers to add to the HTTP response.
  * @param userCookie Name of the cookie with the user name.
  * @param passCookie Name of the cookie with the password.
  * @param tokenCookie Name of the cookie with the token.
  * @param jwtCookie Name of the cookie with the JWT of a user, in operator mode.
- * @param noAuthUser User that a client without credentials becomes. That of other clients by default.
- * @param user Name of the single user for these clients alone.
+ * @param noAuthUser User assigned to clients without credentials. Defaults to that of other clients.
+ * @param user Name of the single user for WebSocket clients.
  * @param password Password of that user, plain or bcrypt.
- * @param token Single token for these clients alone, plain or bcrypt.
- * @param authTimeout Time to authenticate. That of other clients by default.
+ * @param token Single token for WebSocket clients, plain or bcrypt.
+ * @param authTimeout Authentication timeout. Defaults to that of other clients.
  */
 public record WebSocketProperties(
         @DefaultValue("0.0.0.0") String host,

@@ -5,13 +5,13 @@ import org.springframework.boot.context.properties.NestedConfigurationProperty;
 
 /** Services that decide who may connect to the server. */
 public class AuthCalloutProperties {
-    /** Seed of the account key that signs the answers. The server's configuration names its public key as the issuer. */
+    /** Seed of the account key that signs responses. Its public key is the issuer in the server's configuration. */
     private @Nullable String issuerSeed;
 
-    /** Seed of a curve key, for servers that encrypt their requests. The server's configuration names its public key as the xkey. */
+    /** Seed of the curve key that decrypts requests. Its public key is the xkey in the server's configuration. */
     private @Nullable String xkeySeed;
 
-    /** Logins by access tokens of an OpenID Connect provider. */
+    /** Authentication with OpenID Connect access tokens. */
     @NestedConfigurationProperty
     private final OidcCalloutProperties oidc = new OidcCalloutProperties();
 

@@ -7,31 +7,31 @@ import org.springframework.util.unit.DataSize;
 
 /** A declared key-value or object store bucket. Unset options are left to the server. */
 public class BucketProperties {
-    /** Description for people. */
+    /** Description of the bucket. */
     private @Nullable String description;
 
-    /** Where values are stored. */
+    /** Storage type. */
     private StorageType storage = StorageType.File;
 
-    /** Number of servers that store each value. If not set, 3 in a cluster that can place them, else 1. */
+    /** Number of replicas. Defaults to 3 in a cluster that can place them, otherwise 1. */
     private @Nullable Integer replicas;
 
-    /** Number of values that are kept for each key. For key-value buckets only. */
+    /** Number of revisions kept for each key. For key-value buckets only. */
     private int history = 1;
 
-    /** Age at which values are removed. */
+    /** Maximum age of a value. */
     private @Nullable Duration timeToLive;
 
-    /** Time that the mark of a removed value is kept, which also allows a time to live for each key. For key-value buckets only. */
+    /** Time to live of limit markers. Setting it enables per-key TTLs. For key-value buckets only. */
     private @Nullable Duration limitMarker;
 
-    /** Size of all values. */
+    /** Maximum size of the bucket. */
     private @Nullable DataSize maxBytes;
 
-    /** Size of one value. For key-value buckets only. */
+    /** Maximum size of a value. For key-value buckets only. */
     private @Nullable DataSize maxValueSize;
 
-    /** Whether values are compressed. */
+    /** Whether to compress values. */
     private boolean compression = false;
 
     public @Nullable String getDescription() {

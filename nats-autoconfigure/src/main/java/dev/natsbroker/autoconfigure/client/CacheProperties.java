@@ -9,22 +9,22 @@ import org.jspecify.annotations.Nullable;
 
 /** Caches on key-value buckets. */
 public class CacheProperties {
-    /** Whether caches are kept in NATS. */
+    /** Whether to store caches in NATS. */
     private boolean enabled = false;
 
-    /** Bucket of the caches. */
+    /** Name of the bucket for caches. */
     private String bucket = "cache";
 
-    /** Time that entries live, of whole seconds. No end by default. */
+    /** Time to live of an entry, in whole seconds. No expiry by default. */
     private @Nullable Duration timeToLive;
 
-    /** Whether null is cached like other values. */
+    /** Whether to cache null values. */
     private boolean cacheNulls = true;
 
-    /** Names of the caches. Any that is asked for by default. */
+    /** Names of the caches. By default, caches are created on demand. */
     private List<String> names = new ArrayList<>();
 
-    /** Types of the values by name of the cache, which are then kept as JSON. Without one a cache keeps them as Java serialization. */
+    /** Value types by cache name. These caches use JSON, and all others Java serialization. */
     private Map<String, String> valueTypes = new LinkedHashMap<>();
 
     public boolean isEnabled() {

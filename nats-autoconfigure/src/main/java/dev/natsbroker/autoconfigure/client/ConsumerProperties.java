@@ -9,28 +9,28 @@ import org.jspecify.annotations.Nullable;
 
 /** A declared durable consumer. Unset options are left to the server. */
 public class ConsumerProperties {
-    /** Subjects of the stream that it delivers. All by default. */
+    /** Subjects to deliver. All subjects of the stream by default. */
     private List<String> filterSubjects = new ArrayList<>();
 
-    /** Description for people. */
+    /** Description of the consumer. */
     private @Nullable String description;
 
-    /** Which messages are to be acknowledged. */
+    /** Acknowledgement policy. */
     private AckPolicy ackPolicy = AckPolicy.Explicit;
 
-    /** Where in the stream it begins. */
+    /** Position in the stream at which the consumer starts. */
     private DeliverPolicy deliverPolicy = DeliverPolicy.All;
 
-    /** Time for an acknowledgement before the message is delivered again. */
+    /** Time after which the server redelivers an unacknowledged message. */
     private @Nullable Duration ackWait;
 
-    /** Number of deliveries of a message. */
+    /** Maximum number of deliveries of a message. */
     private @Nullable Long maxDeliver;
 
-    /** Number of messages that may wait for their acknowledgement. */
+    /** Maximum number of unacknowledged messages. */
     private @Nullable Long maxAckPending;
 
-    /** Times before each next delivery, in place of the ack wait. */
+    /** Delays between redeliveries, instead of the ack wait. */
     private List<Duration> backoff = new ArrayList<>();
 
     public List<String> getFilterSubjects() {

@@ -8,22 +8,22 @@ import org.jspecify.annotations.Nullable;
 
 /** Defaults of listeners on streams. */
 public class JetStreamListenerProperties {
-    /** Who acknowledges messages. */
+    /** Acknowledgement mode. */
     private AckMode ackMode = AckMode.AUTO;
 
-    /** Subject of dead letters, in which {stream}, {consumer} and {subject} are replaced. None by default. */
+    /** Dead letter subject. Supports the placeholders {stream}, {consumer} and {subject}. None by default. */
     private @Nullable String deadLetterSubject;
 
-    /** Number of messages that a listener holds at most. */
+    /** Maximum number of messages held by a listener. */
     private @Nullable Integer prefetch;
 
-    /** Time for an acknowledgement before the server delivers again, for new consumers. */
+    /** Time after which the server redelivers an unacknowledged message. Applies to new consumers. */
     private @Nullable Duration ackWait;
 
-    /** What listeners do about their consumers. */
+    /** Provisioning mode for the consumers of listeners. */
     private Provision provision = Provision.CREATE;
 
-    /** What happens when a listener cannot begin. */
+    /** Action when a listener fails to start. */
     private StartupFailurePolicy startupFailurePolicy = StartupFailurePolicy.RETRY;
 
     /** Retries of messages whose handler failed. */
@@ -83,16 +83,16 @@ public class JetStreamListenerProperties {
 
     /** Retries of messages whose handler failed. */
     public static class Retry {
-        /** Number of failed calls of the method after which a message is a dead letter. */
+        /** Number of failed attempts after which a message is dead-lettered. */
         private int maxAttempts = 5;
 
         /** Delay after the first failure. */
         private Duration initialDelay = Duration.ofSeconds(1);
 
-        /** Factor from one delay to the next. */
+        /** Multiplier applied to the delay after each failure. */
         private double multiplier = 2;
 
-        /** Longest delay. */
+        /** Maximum delay between attempts. */
         private Duration maxDelay = Duration.ofMinutes(1);
 
         public int getMaxAttempts() {

@@ -9,22 +9,22 @@ public class ListenerProperties {
     /** Whether listeners start with the application. */
     private boolean autoStartup = true;
 
-    /** Queue group of listeners on core subjects that name none. None by default. */
+    /** Default queue group of core NATS listeners. None by default. */
     private @Nullable String queue;
 
-    /** Number of messages that a listener handles at a time. */
+    /** Number of messages that a listener handles concurrently. */
     private int concurrency = 1;
 
-    /** Time that a handler may take before it is interrupted. No limit by default. */
+    /** Processing time after which a handler is interrupted. No limit by default. */
     private @Nullable Duration timeout;
 
-    /** Time for handlers that run when their listener is stopped. */
+    /** Time to wait for running handlers when a listener stops. */
     private Duration shutdownTimeout = Duration.ofSeconds(5);
 
-    /** Number of messages that may wait for a listener before new ones are dropped. Use 0 for no limit. */
+    /** Maximum number of messages buffered for a listener before new ones are dropped. Use 0 for no limit. */
     private long pendingMessages = 524_288;
 
-    /** Size of messages that may wait for a listener before new ones are dropped. Use 0 for no limit. */
+    /** Maximum size of the messages buffered for a listener before new ones are dropped. Use 0 for no limit. */
     private DataSize pendingBytes = DataSize.ofMegabytes(64);
 
     public boolean isAutoStartup() {

@@ -4,10 +4,10 @@ import java.time.Duration;
 
 /** Distributed locks on a key-value bucket. */
 public class LockProperties {
-    /** Bucket of the locks. */
+    /** Name of the bucket for locks. */
     private String bucket = "locks";
 
-    /** Time without renewal after which others get a lock, of whole seconds, 3 at least. */
+    /** Time after which a lock expires unless it is renewed. Whole seconds, at least 3. */
     private Duration lease = Duration.ofSeconds(30);
 
     public String getBucket() {

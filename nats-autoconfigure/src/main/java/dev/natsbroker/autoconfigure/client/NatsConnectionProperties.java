@@ -12,67 +12,67 @@ import org.springframework.util.unit.DataSize;
 
 /** Options of one connection. */
 public class NatsConnectionProperties {
-    /** URLs of one or more servers of the same system. nats://localhost:4222 by default. */
+    /** Server URLs. Defaults to nats://localhost:4222. */
     private List<String> servers = new ArrayList<>();
 
-    /** Name of the connection in the server's monitoring. Name of the application by default. */
+    /** Connection name shown in the server's monitoring. Defaults to the application name. */
     private @Nullable String connectionName;
 
-    /** User name, for a user with a password. */
+    /** User name. */
     private @Nullable String username;
 
     /** Password of the user. */
     private @Nullable String password;
 
-    /** Token, for servers that want one. */
+    /** Authentication token. */
     private @Nullable String token;
 
-    /** Seed of an NKey, alone or with a JWT. */
+    /** NKey seed, used alone or with a JWT. */
     private @Nullable String nkeySeed;
 
-    /** User JWT. Needs the seed of its key, unless it is a bearer token. */
+    /** User JWT. Requires the NKey seed, unless it is a bearer token. */
     private @Nullable String jwt;
 
-    /** Text of a credentials file. */
+    /** Contents of a credentials file. */
     private @Nullable String credentials;
 
-    /** Credentials file. */
+    /** Location of a credentials file. */
     private @Nullable Resource credentialsFile;
 
-    /** What the start of the application does about the connection. */
+    /** How the application connects at startup. */
     private StartupMode startup = StartupMode.BACKGROUND;
 
-    /** Time that the start and callers wait for a connection that is not there yet. */
+    /** Maximum time for which the startup and callers wait for the connection. */
     private Duration startupTimeout = Duration.ofSeconds(10);
 
-    /** Time for one attempt to connect to one server. */
+    /** Timeout of a connection attempt to one server. */
     private Duration connectTimeout = Duration.ofSeconds(2);
 
-    /** Time for messages on their way when the application stops. Use 0 to close at once. */
+    /** Maximum time to drain the connection on shutdown. Use 0 to close at once. */
     private Duration drainTimeout = Duration.ofSeconds(10);
 
-    /** Time that requests wait for their reply. */
+    /** Timeout of a request. */
     private Duration requestTimeout = Duration.ofSeconds(5);
 
-    /** Time between checks of the connection. */
+    /** Interval between PINGs to the server. */
     private Duration pingInterval = Duration.ofMinutes(2);
 
-    /** Number of unanswered checks after which the connection counts as lost. */
+    /** Number of unanswered PINGs before the connection is stale. */
     private int maxPingsOut = 2;
 
-    /** Prefix of the subjects that replies come to. */
+    /** Prefix of reply subjects. */
     private String inboxPrefix = "_INBOX.";
 
-    /** Whether messages of this connection do not come back to its own subscriptions. */
+    /** Whether to stop the connection from receiving its own messages. */
     private boolean noEcho = false;
 
-    /** TLS. */
+    /** TLS settings. */
     private final Ssl ssl = new Ssl();
 
-    /** What happens when the connection is lost. */
+    /** Reconnection settings. */
     private final Reconnect reconnect = new Reconnect();
 
-    /** Any other option of the client library, named as its property without io.nats.client. */
+    /** Additional jnats options, by property name without the prefix io.nats.client. */
     private Map<String, String> options = new LinkedHashMap<>();
 
     public List<String> getServers() {
@@ -237,13 +237,13 @@ public class NatsConnectionProperties {
 
     /** TLS of a connection. */
     public static class Ssl {
-        /** Whether to use TLS even if the URLs do not say so. With a bundle it is used anyway. */
+        /** Whether to use TLS regardless of the URL scheme. Implied by a bundle. */
         private boolean enabled = false;
 
         /** Name of the SSL bundle to use. */
         private @Nullable String bundle;
 
-        /** Whether TLS begins before the first message of the server. */
+        /** Whether to perform the TLS handshake before the server sends INFO. */
         private boolean tlsFirst = false;
 
         public boolean isEnabled() {
@@ -273,19 +273,19 @@ public class NatsConnectionProperties {
 
     /** What happens when a connection is lost. */
     public static class Reconnect {
-        /** Number of attempts for each server before the connection is given up. Use -1 for no end. */
+        /** Maximum number of reconnect attempts for each server. Use -1 for no limit. */
         private int maxAttempts = -1;
 
-        /** Time between two attempts with the same server, also for the first connection. */
+        /** Delay between attempts to the same server, also for the first connection. */
         private Duration delay = Duration.ofSeconds(2);
 
-        /** Most that is added to the delay by chance. */
+        /** Maximum random jitter added to the delay. */
         private Duration jitter = Duration.ofMillis(100);
 
-        /** Most that is added to the delay by chance with TLS. */
+        /** Maximum random jitter added to the delay for TLS connections. */
         private Duration jitterTls = Duration.ofSeconds(1);
 
-        /** Amount of published messages that are kept while there is no connection. */
+        /** Size of the buffer for messages published while reconnecting. */
         private DataSize bufferSize = DataSize.ofMegabytes(8);
 
         public int getMaxAttempts() {

@@ -10,10 +10,10 @@ import org.springframework.boot.context.properties.NestedConfigurationProperty;
 /** Options of the client side. Those of the connection called {@code default} stand at the top. */
 @ConfigurationProperties("nats")
 public class NatsProperties extends NatsConnectionProperties {
-    /** Whether to set up the client side. */
+    /** Whether to enable the client auto-configuration. */
     private boolean enabled = true;
 
-    /** Further connections by name, with the same options as the default one. */
+    /** Additional connections by name, with the same properties as the default connection. */
     private Map<String, NatsConnectionProperties> connections = new LinkedHashMap<>();
 
     /** Annotated listeners. */
@@ -32,14 +32,14 @@ public class NatsProperties extends NatsConnectionProperties {
     @NestedConfigurationProperty
     private final LockProperties lock = new LockProperties();
 
-    /** Services that decide who may connect to the server. */
+    /** Auth callout service settings. */
     @NestedConfigurationProperty
     private final AuthCalloutProperties authCallout = new AuthCalloutProperties();
 
-    /** Where messages go that are published after the commit of a transaction. */
+    /** Target of messages that are published after a transaction commits. */
     private AfterCommitTarget afterCommit = AfterCommitTarget.JETSTREAM;
 
-    /** Streams and consumers. */
+    /** JetStream settings. */
     private final JetStream jetstream = new JetStream();
 
     public boolean isEnabled() {
@@ -92,16 +92,16 @@ public class NatsProperties extends NatsConnectionProperties {
 
     /** Streams and consumers. */
     public static class JetStream {
-        /** Time that publishing waits for the confirmation of the stream. */
+        /** Time to wait for a stream to acknowledge a publish. */
         private Duration publishTimeout = Duration.ofSeconds(5);
 
-        /** What the start of the application does about declared streams, buckets and consumers. */
+        /** Provisioning mode for declared streams, buckets and consumers. */
         private Provision provision = Provision.CREATE;
 
-        /** Time that the start waits for this to be done. */
+        /** Maximum time for which the startup waits for provisioning. */
         private Duration provisionTimeout = Duration.ofSeconds(5);
 
-        /** Defaults of listeners on streams. */
+        /** Defaults of JetStream listeners. */
         @NestedConfigurationProperty
         private final JetStreamListenerProperties listener = new JetStreamListenerProperties();
 

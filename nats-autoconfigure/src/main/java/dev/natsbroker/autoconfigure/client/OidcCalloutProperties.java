@@ -9,31 +9,31 @@ import org.jspecify.annotations.Nullable;
 
 /** Logins by access tokens of an OpenID Connect provider. */
 public class OidcCalloutProperties {
-    /** URL of the issuer of the tokens. Clients are asked for one if it is set. */
+    /** URI of the token issuer. Setting it enables OpenID Connect authentication. */
     private @Nullable String issuerUri;
 
-    /** Audiences of which a token must have one. */
+    /** Accepted audiences. A token must have at least one. */
     private List<String> audiences = new ArrayList<>();
 
-    /** Time for a decision, the issuer's answers included. Less than the server waits. */
+    /** Timeout of a decision, including requests to the issuer. Must be shorter than the server's authentication timeout. */
     private Duration timeout = Duration.ofMillis(1500);
 
-    /** Claim with the name of the user. */
+    /** Claim that holds the user name. */
     private String userClaim = "sub";
 
-    /** Account of the users. May have the value of a {claim}. */
+    /** Account of the users. Supports {claim} placeholders. */
     private @Nullable String account;
 
-    /** Subjects that every user may publish to. May have values of a {claim}. */
+    /** Subjects that every user may publish to. Supports {claim} placeholders. */
     private List<String> publish = new ArrayList<>();
 
-    /** Subjects that every user may subscribe to. May have values of a {claim}. */
+    /** Subjects that every user may subscribe to. Supports {claim} placeholders. */
     private List<String> subscribe = new ArrayList<>();
 
-    /** Claim with the roles of the user, or the path to it. */
+    /** Name or path of the claim that holds the user's roles. */
     private String rolesClaim = "roles";
 
-    /** What roles allow in addition, by their names. */
+    /** Additional permissions by role name. */
     private Map<String, Role> roles = new LinkedHashMap<>();
 
     public @Nullable String getIssuerUri() {
@@ -110,13 +110,13 @@ public class OidcCalloutProperties {
 
     /** What a role allows. */
     public static class Role {
-        /** Account of the users with this role, if it is another one. */
+        /** Account of the users with this role, instead of the common account. */
         private @Nullable String account;
 
-        /** Subjects that they may publish to. */
+        /** Subjects that users with this role may publish to. */
         private List<String> publish = new ArrayList<>();
 
-        /** Subjects that they may subscribe to. */
+        /** Subjects that users with this role may subscribe to. */
         private List<String> subscribe = new ArrayList<>();
 
         public @Nullable String getAccount() {

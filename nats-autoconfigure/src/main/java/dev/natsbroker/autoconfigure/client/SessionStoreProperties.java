@@ -2,10 +2,10 @@ package dev.natsbroker.autoconfigure.client;
 
 /** Web sessions on a key-value bucket. */
 public class SessionStoreProperties {
-    /** Whether Spring Session keeps web sessions in NATS, unless it has another store. */
+    /** Whether to store web sessions in NATS, unless Spring Session has another store. */
     private boolean enabled = true;
 
-    /** Bucket of the sessions. */
+    /** Name of the bucket for sessions. */
     private String bucket = "sessions";
 
     public boolean isEnabled() {

@@ -13,58 +13,58 @@ import org.springframework.util.unit.DataSize;
 
 /** A declared stream. Unset options are left to the server. */
 public class StreamProperties {
-    /** Subjects that the stream stores. Name of the stream by default. */
+    /** Subjects that the stream captures. Defaults to the stream name. */
     private List<String> subjects = new ArrayList<>();
 
-    /** Description for people. */
+    /** Description of the stream. */
     private @Nullable String description;
 
-    /** When messages are removed. */
+    /** Retention policy. */
     private RetentionPolicy retention = RetentionPolicy.Limits;
 
-    /** Where messages are stored. */
+    /** Storage type. */
     private StorageType storage = StorageType.File;
 
-    /** What gives way when the stream is full. */
+    /** Discard policy when the stream reaches a limit. */
     private DiscardPolicy discard = DiscardPolicy.Old;
 
-    /** Number of servers that store each message. If not set, 3 in a cluster that can place them, else 1. */
+    /** Number of replicas. Defaults to 3 in a cluster that can place them, otherwise 1. */
     private @Nullable Integer replicas;
 
-    /** Age at which messages are removed. */
+    /** Maximum age of a message. */
     private @Nullable Duration maxAge;
 
-    /** Size of all messages. */
+    /** Maximum size of the stream. */
     private @Nullable DataSize maxBytes;
 
-    /** Number of messages. */
+    /** Maximum number of messages. */
     private @Nullable Long maxMessages;
 
-    /** Number of messages of each subject. */
+    /** Maximum number of messages per subject. */
     private @Nullable Long maxMessagesPerSubject;
 
-    /** Size of one message. */
+    /** Maximum size of a message. */
     private @Nullable DataSize maxMessageSize;
 
-    /** Time within which a message id is stored only once. */
+    /** Window in which messages with the same id are deduplicated. */
     private @Nullable Duration duplicateWindow;
 
-    /** Whether messages can be read without the stream's own queue. */
+    /** Whether Direct Get is enabled. */
     private boolean allowDirect = true;
 
-    /** Whether messages may have a time to live of their own. */
+    /** Whether per-message TTLs are enabled. */
     private boolean allowMessageTtl = false;
 
-    /** Whether messages may be scheduled for later. */
+    /** Whether message schedules are enabled. */
     private boolean allowMessageSchedules = false;
 
-    /** Whether messages may be published in atomic batches. */
+    /** Whether atomic batch publishing is enabled. */
     private boolean allowAtomicPublish = false;
 
-    /** Whether messages cannot be deleted. */
+    /** Whether to deny deleting messages. */
     private boolean denyDelete = false;
 
-    /** Whether the stream cannot be purged. */
+    /** Whether to deny purging the stream. */
     private boolean denyPurge = false;
 
     /** Declared consumers by durable name. */

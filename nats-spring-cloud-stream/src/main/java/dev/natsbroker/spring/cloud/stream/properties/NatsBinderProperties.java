@@ -10,7 +10,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 /** What holds for all bindings of the binder. */
 @ConfigurationProperties("spring.cloud.stream.nats.binder")
 public class NatsBinderProperties {
-    /** What to do about the stream of a destination. */
+    /** Provisioning mode for the streams of destinations. */
     private Provision provision = Provision.CREATE;
 
     /** Streams that the binder creates. */
@@ -30,16 +30,16 @@ public class NatsBinderProperties {
 
     /** Streams that the binder creates. For more, declare the stream by {@code nats.jetstream.streams}. */
     public static class Stream {
-        /** Where messages are stored. */
+        /** Storage type. */
         private StorageType storage = StorageType.File;
 
-        /** Number of servers that store each message. If not set, 3 in a cluster that can place them, else 1. */
+        /** Number of replicas. Defaults to 3 in a cluster that can place them, otherwise 1. */
         private @Nullable Integer replicas;
 
-        /** When messages are removed. */
+        /** Retention policy. */
         private RetentionPolicy retention = RetentionPolicy.Limits;
 
-        /** Age at which messages are removed. Without limit by default. */
+        /** Maximum age of a message. No limit by default. */
         private @Nullable Duration maxAge;
 
         public StorageType getStorage() {

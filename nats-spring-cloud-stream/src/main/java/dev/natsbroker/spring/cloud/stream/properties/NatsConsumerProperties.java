@@ -8,49 +8,49 @@ import org.jspecify.annotations.Nullable;
 
 /** What an input binding has on NATS beyond the common properties of consumers. */
 public class NatsConsumerProperties {
-    /** Whether to receive by core NATS, without a stream. */
+    /** Whether to subscribe with core NATS instead of JetStream. */
     private boolean core;
 
-    /** Name of the stream to read. Found by the destination by default. */
+    /** Name of the stream to consume. Looked up by destination by default. */
     private @Nullable String stream;
 
-    /** Durable name of the consumer. Made of destination and group by default. */
+    /** Durable name of the consumer. Derived from destination and group by default. */
     private @Nullable String durableName;
 
-    /** What to do about the stream. The binder's setting by default. */
+    /** Provisioning mode for the stream. Defaults to the binder's setting. */
     private @Nullable Provision provision;
 
-    /** Where a new consumer starts: all messages of the stream for a group, new ones without a group. */
+    /** Deliver policy of a new consumer. Defaults to all with a group, and to new without one. */
     private @Nullable DeliverPolicy deliverPolicy;
 
-    /** Who acknowledges messages. */
+    /** Acknowledgement mode. */
     private @Nullable AckMode ackMode;
 
-    /** Time for an acknowledgement before the server delivers again. */
+    /** Time after which the server redelivers an unacknowledged message. */
     private @Nullable Duration ackWait;
 
-    /** Number of messages that may wait for their acknowledgement, of all instances together. */
+    /** Maximum number of unacknowledged messages across all instances. */
     private @Nullable Integer maxAckPending;
 
-    /** Number of times the server delivers a message; a guard against messages that kill the process. */
+    /** Maximum number of deliveries of a message. Guards against messages that crash the process. */
     private @Nullable Integer maxDeliver;
 
-    /** Most messages that an instance holds. */
+    /** Maximum number of messages held by an instance. */
     private @Nullable Integer prefetch;
 
-    /** Largest batch in batch mode. */
+    /** Maximum size of a batch in batch mode. */
     private @Nullable Integer batchSize;
 
-    /** Longest wait for a batch to fill in batch mode. */
+    /** Maximum time to wait for a batch to fill in batch mode. */
     private @Nullable Duration batchWait;
 
-    /** Whether to publish messages as dead letters after the last attempt, and to create a stream for them. */
+    /** Whether to publish a dead letter after the last attempt, and to create a stream for dead letters. */
     private boolean autoBindDlq;
 
-    /** Subject of dead letters, in which {stream}, {consumer} and {subject} are replaced. */
+    /** Dead letter subject. Supports the placeholders {stream}, {consumer} and {subject}. */
     private @Nullable String deadLetterSubject;
 
-    /** How long the server keeps the consumer of a binding without a group when its instance is disconnected. */
+    /** Time for which the server keeps the consumer of a binding without a group after its instance disconnects. */
     private Duration inactiveThreshold = Duration.ofMinutes(5);
 
     public boolean isCore() {

@@ -5,16 +5,16 @@ import org.jspecify.annotations.Nullable;
 
 /** What an output binding has on NATS beyond the common properties of producers. */
 public class NatsProducerProperties {
-    /** Whether to publish by core NATS, without a stream. */
+    /** Whether to publish with core NATS instead of JetStream. */
     private boolean core;
 
-    /** Name of the stream to create if none takes the destination. Made of the destination by default. */
+    /** Name of the stream to create if none captures the destination. Derived from the destination by default. */
     private @Nullable String stream;
 
-    /** What to do about the stream. The binder's setting by default. */
+    /** Provisioning mode for the stream. Defaults to the binder's setting. */
     private @Nullable Provision provision;
 
-    /** Whether to publish without waiting for the stream's confirmation. Failures go to the error channel. */
+    /** Whether to publish without waiting for the stream's acknowledgement. Failures go to the error channel. */
     private boolean async;
 
     public boolean isCore() {
