@@ -1,31 +1,31 @@
 # Values of the chart. A file written for the official NATS chart (1.x or later) works here too.
 #
-# Wherever `merge` and `patch` stand, the rendered object can be changed further: `merge` joins maps, replaces everything else and removes
-# what it sets to null; `patch` is a JSON Patch. Both work on what `helm template` prints.
+# `merge` and `patch` modify a rendered object, as `helm template` prints it. `merge` merges maps, replaces other values and removes keys
+# that it sets to null. `patch` is a JSON Patch.
 #
-# Any value can be a template: {$tplYaml: "{{ include \"nats.fullname\" . }}-x"} becomes what it renders to, and the entries of a
-# $tplYamlSpread join the list or map around it.
+# Any value can be a template: {$tplYaml: "{{ include \"nats.fullname\" . }}-x"} is replaced by its rendered result, and the entries of a
+# $tplYamlSpread are added to the enclosing list or map.
 
 global:
   image:
-    # For all images of the chart, unless an image has its own.
+    # Defaults for all images of the chart.
     registry:
     pullPolicy:
-    # Names of existing secrets to pull images with.
+    # Names of existing image pull secrets.
     pullSecretNames: []
   # Labels for every object.
   labels: {}
 
-# Instead of the chart's name, of the name of all objects, and of the release's namespace.
+# Overrides for the chart name, the name of all objects, and the release namespace.
 nameOverride:
 fullnameOverride:
 namespaceOverride:
 
-# One CA certificate (or bundle) for the `tls` blocks of all listeners, and for nats-box. Clients only need a certificate of their own where a
+# CA certificate or bundle for the `tls` blocks of all listeners, and for nats-box. Clients need their own certificate only if a
 # listener's `tls.merge.verify` is true.
 tlsCA:
   enabled: false
-  # One of the two, an existing object.
+  # Set one of these to an existing object.
   configMapName:
   secretName:
   dir: /etc/nats-ca-cert
@@ -35,8 +35,8 @@ tlsCA:
 # nats.conf
 ################################################################################
 config:
-  # Merged into the whole file. Text between << and >> comes without quotes: variables, and numbers with units. A key that ends in $include is an
-  # include, relative to /etc/nats-config; what stands before the $ decides where it comes, as keys are sorted.
+  # Merged into the whole file. Text between << and >> is written unquoted, for variables and numbers with units. A key that ends in $include is an
+  # include, relative to /etc/nats-config. Keys are sorted, so a prefix before the $ sets its position.
   #
   #   merge:
   #     $include: users.conf
@@ -46,7 +46,7 @@ config:
   merge: {}
   patch: []
 
-  # Comes before the name of the pod in the name of the server.
+  # Prefix of the server name, which is followed by the pod name.
   serverNamePrefix: ""
 
   nats:
@@ -66,9 +66,9 @@ config:
     fileStore:
       enabled: true
       dir: /data
-      # What all streams may take; nine tenths of the volume if it is empty.
+      # Maximum total size of file streams. Defaults to 90% of the volume.
       maxSize:
-      # Without a volume claim, streams are gone with the pod.
+      # Without a volume claim, streams are lost with the pod.
       pvc:
         enabled: true
         size: 10Gi
@@ -78,7 +78,7 @@ config:
         name:
     memoryStore:
       enabled: false
-      # What all streams in memory may take; as much as the container's memory allows if it is empty: a quarter of it, less 16 MiB.
+      # Maximum total size of memory streams. Defaults to a quarter of the container's memory minus 16 MiB.
       maxSize:
     merge: {}
     patch: []
@@ -86,15 +86,15 @@ config:
   cluster:
     enabled: false
     port: 6222
-    # 3 or 5. With JetStream, streams go on while a majority of their replicas runs.
+    # 3 or 5. With JetStream, a stream is available while a quorum of its replicas runs.
     replicas: 3
-    # Clients only learn the name that they came by, not the addresses of the pods.
+    # Do not advertise the pod addresses to clients.
     noAdvertise: true
     routeURLs:
-      # Both or neither.
+      # Set both or neither.
       user:
       password:
-      # Names with the namespace and the cluster's domain, for certificates that want them.
+      # Use fully qualified names in route URLs, for certificates that require them.
       useFQDN: false
       k8sClusterDomain: cluster.local
     tls:
@@ -119,7 +119,7 @@ config:
       key: tls.key
       merge: {}
       patch: []
-    # The other clusters belong here: {gateways: [{name: east, url: nats://east.example.com:7222}]}
+    # List the remote clusters here: {gateways: [{name: east, url: nats://east.example.com:7222}]}
     merge: {}
     patch: []
 
@@ -148,7 +148,7 @@ config:
       key: tls.key
       merge: {}
       patch: []
-    # Needs a host, and the port `websocket` in `service`.
+    # Requires a host, and the port `websocket` in `service`.
     ingress:
       enabled: false
       hosts: []
@@ -177,11 +177,11 @@ config:
     merge: {}
     patch: []
 
-  # Probes, metrics and the monitoring pages. There is no login: see networkPolicy.
+  # Probes, metrics and monitoring endpoints. The port has no authentication: see networkPolicy.
   monitor:
     enabled: true
     port: 8222
-    # HTTPS with the certificate of config.nats.tls, which must be on.
+    # HTTPS with the certificate of config.nats.tls, which must be enabled.
     tls:
       enabled: false
 
@@ -189,7 +189,7 @@ config:
     enabled: false
     port: 65432
 
-  # Accounts of the operator mode: {type: full, interval: 2m} and the like belong into `merge`.
+  # Account resolver for operator mode. Put options such as {type: full, interval: 2m} into `merge`.
   resolver:
     enabled: false
     dir: /data/resolver
@@ -204,24 +204,24 @@ config:
     patch: []
 
 ################################################################################
-# The pods of the server
+# Server pods
 ################################################################################
 container:
   image:
     repository: nats-broker
-    # The version of the server that belongs to this chart if it is empty.
+    # Defaults to the server version of this chart.
     tag:
-    # Instead of the tag: sha256:…
+    # Overrides the tag: sha256:…
     digest:
     registry:
     pullPolicy:
-    # Instead of all of the above.
+    # Overrides all of the above.
     fullImageName:
 
-  # Set at least limits.memory: the server divides what it may have, and without a limit that is the memory of the node. 256Mi is the least.
+  # Set limits.memory, to at least 256Mi. Without a limit, the server sizes its heap and buffers by the node's memory.
   resources: {}
 
-  # Further fields of the container's ports: {nats: {hostPort: 4222}}
+  # Additional fields of the container ports: {nats: {hostPort: 4222}}
   ports:
     nats: {}
     leafnodes: {}
@@ -232,14 +232,14 @@ container:
     monitor: {}
     profiling: {}
 
-  # Variables: a text, or a map such as {valueFrom: {secretKeyRef: {name: nats-auth, key: token}}}
+  # Environment variables. A value is a string, or a map such as {valueFrom: {secretKeyRef: {name: nats-auth, key: token}}}
   env: {}
 
   merge: {}
   patch: []
 
 podTemplate:
-  # By topology key; the pods of the server are selected. Remove one by setting it to null.
+  # Constraints by topology key; the chart adds the pod selector. Set one to null to remove it.
   topologySpreadConstraints:
     topology.kubernetes.io/zone:
       maxSkew: 1
@@ -248,13 +248,13 @@ podTemplate:
       maxSkew: 1
       whenUnsatisfiable: ScheduleAnyway
 
-  # Restarts the pods when the configuration changes. The reloader does without a restart, but not every option can be reloaded.
+  # Restart the pods when the configuration changes. Needed for options that the reloader cannot apply.
   configChecksumAnnotation: false
 
   merge: {}
   patch: []
 
-# Watches nats.conf, its includes and the certificates, and has the server read them again.
+# Watches nats.conf, its includes and the certificates, and reloads the server when they change.
 reloader:
   enabled: true
   image:
@@ -265,7 +265,7 @@ reloader:
     pullPolicy:
     fullImageName:
   env: {}
-  # Mounts of the server's container that the reloader gets, too.
+  # Volume mounts of the server container that the reloader also gets.
   natsVolumeMountPrefixes:
     - /etc/
   merge: {}
@@ -276,7 +276,7 @@ statefulSet:
   patch: []
   name:
 
-# One pod at a time may be away, so that a cluster keeps its majority.
+# Allows one unavailable pod at a time, so that a cluster keeps its quorum.
 podDisruptionBudget:
   enabled: true
   merge: {}
@@ -298,7 +298,7 @@ configMap:
 # Network
 ################################################################################
 
-# For clients. A port is there if it is on here and in `config`; further fields are those of a service's port.
+# Service for clients. A port is exposed if it is enabled here and in `config`. Additional fields go to the service port.
 service:
   enabled: true
   ports:
@@ -322,7 +322,7 @@ service:
   patch: []
   name:
 
-# For the servers among themselves.
+# Service through which the servers discover each other.
 headlessService:
   merge: {}
   patch: []
@@ -330,9 +330,9 @@ headlessService:
 
 networkPolicy:
   enabled: false
-  # Who may reach the ports for clients, leaf nodes and gateways, as a list of Kubernetes' peers; everybody if it is empty.
+  # NetworkPolicy peers that may reach the client, leaf node and gateway ports. Empty allows everyone.
   clients: []
-  # Who may read the monitoring pages and metrics; only this node's probes if it is empty.
+  # Peers that may read the monitoring endpoints and metrics. Empty allows only the node's probes.
   #   - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
   monitoring: []
   merge: {}
@@ -343,9 +343,9 @@ networkPolicy:
 # Metrics
 ################################################################################
 
-# The server's own metrics, at /actuator/prometheus of the monitoring port.
+# Built-in metrics, at /actuator/prometheus on the monitoring port.
 metrics:
-  # prometheus.io/… at the pods, for a Prometheus that goes by them. Left out when a PodMonitor or the exporter is on.
+  # Add prometheus.io/… annotations to the pods. Omitted if a PodMonitor or the exporter is enabled.
   annotations: true
   # For the Prometheus operator.
   podMonitor:
@@ -353,7 +353,7 @@ metrics:
     merge: {}
     patch: []
     name:
-  # A config map that Grafana's sidecar picks up by its label.
+  # A ConfigMap that the Grafana sidecar discovers by its label.
   dashboard:
     enabled: false
     labels:
@@ -362,7 +362,7 @@ metrics:
     patch: []
     name:
 
-# The metrics of prometheus-nats-exporter, for dashboards that were made for them.
+# The prometheus-nats-exporter sidecar, for existing dashboards.
 promExporter:
   enabled: false
   image:
@@ -390,28 +390,28 @@ promExporter:
 natsBox:
   enabled: true
 
-  # Contexts of the `nats` command, by name. Credentials come from an existing secret (secretName) or are put into one (contents).
+  # Contexts of the `nats` CLI, by name. Credentials come from an existing secret (secretName) or are stored in a new one (contents).
   contexts:
     default:
       creds:
         contents:
         secretName:
-        # /etc/nats-creds/<name of the context> if it is empty
+        # Defaults to /etc/nats-creds/<context name>.
         dir:
         key: nats.creds
       nkey:
         contents:
         secretName:
-        # /etc/nats-nkeys/<name of the context> if it is empty
+        # Defaults to /etc/nats-nkeys/<context name>.
         dir:
         key: nats.nk
       tls:
         secretName:
-        # /etc/nats-certs/<name of the context> if it is empty
+        # Defaults to /etc/nats-certs/<context name>.
         dir:
         cert: tls.crt
         key: tls.key
-      # {user: app, password: secret} and what else a context holds
+      # Other context fields, such as {user: app, password: secret}
       merge: {}
       patch: []
   defaultContextName: default
@@ -450,5 +450,5 @@ natsBox:
     patch: []
     name:
 
-# Further objects, as they are.
+# Additional objects to deploy.
 extraResources: []
