@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Test;
 /** Holds the engine's packages to {@link PackageTable} and keeps libraries where they belong. */
 class PackageDependenciesTest {
 
+    private static final int CLASS_CYCLE_MAX = 5;
+
     /** A deprecated type keeps a released name, and so lies in a package that it no longer belongs to. */
     private static final DescribedPredicate<JavaClass> BRIDGE = describe(
             "are deprecated",
@@ -94,6 +96,22 @@ class PackageDependenciesTest {
                 .ignoreDependency(ConfigLoader.class, OptionsReader.class)
                 .allowEmptyShould(true)
                 .check(ENGINE);
+    }
+
+    @Test
+    void shouldUseEachClassNameOnce() {
+        assertThat(ENGINE.stream().filter(JavaClass::isTopLevelClass).map(JavaClass::getSimpleName))
+                .filteredOn(name -> !name.equals("package-info"))
+                .doesNotHaveDuplicates();
+    }
+
+    /** Classes that reach each other are one class to the reader. The limit may shrink, and must not grow. */
+    @Test
+    void shouldKeepCyclesOfClassesSmall() {
+        assertThat(ClassCycles.of(ENGINE))
+                .as("classes that depend on each other; pass a part its collaborators instead of its parent")
+                .isNotEmpty()
+                .allSatisfy(cycle -> assertThat(cycle).hasSizeLessThanOrEqualTo(CLASS_CYCLE_MAX));
     }
 
     @Test
