@@ -98,7 +98,7 @@ public class FileStoreBenchmark {
             message.subject(name, 0, name.length);
             store().append(message);
         }
-        CheckpointWork work = store().checkpoint(log.position());
+        CheckpointWork work = store().asset().checkpoint(log.position());
         work.write();
         work.done();
     }
