@@ -24,16 +24,16 @@ public final class GoTime {
         this.text = text;
     }
 
-    /**
-     * The instant that the text names.
-     *
-     * @throws GoJsonException with Go's text
-     */
     /** A time in nanoseconds since 1970; 0 is {@link #ZERO}. */
     public static Instant ofEpochNanos(long nanos) {
         return nanos == 0 ? ZERO : Instant.ofEpochSecond(0, nanos);
     }
 
+    /**
+     * The instant that the text names.
+     *
+     * @throws GoJsonException with Go's text
+     */
     public static Instant parse(String text) {
         return new GoTime(text).parse();
     }
