@@ -3,16 +3,16 @@ package dev.natsbroker.spring;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedRuntimeException;
 
-/** Root of everything that this library throws. The message says what failed, with which value, and what to do. */
+/** Base class of all exceptions thrown by this library. The message states what failed, the offending value, and how to fix it. */
 public class NatsException extends NestedRuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** An exception with a message. */
+    /** Creates an exception with the given message. */
     public NatsException(String message) {
         super(message);
     }
 
-    /** An exception with a message and what it comes from. */
+    /** Creates an exception with the given message and cause. */
     public NatsException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -1,4 +1,4 @@
-/** NATS for Spring applications; here is what all its packages share. */
+/** NATS support for Spring applications. This package contains the types shared by all subpackages. */
 @NullMarked
 package dev.natsbroker.spring;
 

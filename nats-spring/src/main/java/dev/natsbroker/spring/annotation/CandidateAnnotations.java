@@ -6,19 +6,18 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Rules out, without looking into annotations, the classes of beans that cannot have listeners: most have no annotations on
- * themselves, their methods and what they inherit, or only those of Spring, such as {@code @Service} and {@code @Bean}, which are
- * not composed of ours.
+ * Cheaply rules out bean classes that cannot have listeners, without introspecting annotations. Most classes, including their methods and
+ * supertypes, have no annotations or only Spring's, such as {@code @Service} and {@code @Bean}, which are never meta-annotated with ours.
  */
 final class CandidateAnnotations {
     private CandidateAnnotations() {}
 
-    /** Whether there is an annotation at all. */
+    /** Whether the type has any annotation. */
     static boolean isAnnotated(Class<?> type) {
         return has(type, false);
     }
 
-    /** Whether there is one that is ours, or may be composed of ours. */
+    /** Whether the type has one of our annotations, or one that may be meta-annotated with ours. */
     static boolean mayBeOurs(Class<?> type) {
         return has(type, true);
     }

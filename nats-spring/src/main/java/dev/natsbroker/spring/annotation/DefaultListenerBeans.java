@@ -21,7 +21,7 @@ import org.springframework.validation.Validator;
 import org.springframework.validation.beanvalidation.LocalValidatorFactoryBean;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What an application without Spring Boot need not declare: made of the beans that it has. */
+/** Default infrastructure for applications without Spring Boot, built from the available beans. */
 final class DefaultListenerBeans {
     private static final Logger log = LoggerFactory.getLogger(DefaultListenerBeans.class);
     private static final String PLAIN_INTERPOLATOR =
@@ -66,7 +66,7 @@ final class DefaultListenerBeans {
         return new PayloadConverters(first, last);
     }
 
-    /** Apart, so that the class loads without Bean Validation. */
+    /** Separate class, so that the outer class loads without Bean Validation. */
     private static final class Validating {
         static @Nullable Validator validator() {
             try {
@@ -76,7 +76,8 @@ final class DefaultListenerBeans {
             }
         }
 
-        // As Spring Boot does: Hibernate Validator wants an expression language for its messages, but can do without.
+        // Same fallback as Spring Boot: Hibernate Validator expects an expression language for its messages, but can
+        // work without one.
         private static @Nullable Validator validatorWithoutExpressions(ValidationException failure) {
             try {
                 Class<?> interpolator = ClassUtils.forName(PLAIN_INTERPOLATOR, LOADER);
@@ -97,7 +98,7 @@ final class DefaultListenerBeans {
         }
     }
 
-    /** Apart, so that the class loads without Jackson. */
+    /** Separate class, so that the outer class loads without Jackson. */
     private static final class Jackson {
         static PayloadConverter converter(ConfigurableListableBeanFactory beans) {
             return new JacksonConverter(beans.getBeanProvider(JsonMapper.class).getIfAvailable(JsonMapper::new));

@@ -8,10 +8,10 @@ import java.lang.annotation.Target;
 import org.springframework.context.annotation.Import;
 
 /**
- * On a configuration class: finds annotated listeners on the beans of the application. It needs a bean of type
- * {@code NatsConnectionFactory}; converters, validator and defaults come from beans
- * ({@code NatsListenerContainerFactory}, {@code PayloadConverters}, {@code Validator}) or are made. Spring Boot does all that by
- * itself.
+ * Enables detection of annotated listeners on the application's beans; to be used on a configuration class. Requires a
+ * {@code NatsConnectionFactory} bean. Converters, validator and defaults are taken from beans ({@code NatsListenerContainerFactory},
+ * {@code PayloadConverters}, {@code Validator}) if present, and created otherwise. Not needed with Spring Boot, which auto-configures all of
+ * this.
  */
 @Documented
 @Target(ElementType.TYPE)

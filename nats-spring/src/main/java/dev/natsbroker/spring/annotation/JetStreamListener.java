@@ -16,19 +16,19 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Calls the method for messages of a stream, by default from a durable pull consumer that is created when it is missing. A message
- * is acknowledged when the method has returned (and, for a {@code CompletionStage} or {@code Mono}, when that has completed); when
- * the method fails, the message comes again after a growing delay, and in the end goes to the dead letter subject.
+ * Marks a method as a listener for the messages of a stream, by default through a durable pull consumer that is created if missing. A message
+ * is acknowledged when the method returns (or when a returned {@code CompletionStage} or {@code Mono} completes). If the method fails, the
+ * message is redelivered with an increasing back-off and finally published to the dead letter subject.
  *
- * <p>Arguments are those of {@link Subscribe}, and {@code Ack} for {@link AckMode#MANUAL}; headers named by {@code NatsHeaders}
- * tell stream, consumer, sequence, delivery and time. With {@link #batch} the argument is a {@code List} of payloads, or of
- * messages of the client library or of Spring.
+ * <p>Supports the same arguments as {@link Subscribe}, plus {@code Ack} for {@link AckMode#MANUAL}. The headers defined in {@code NatsHeaders}
+ * expose the stream, consumer, sequence, delivery count and timestamp. With {@link #batch}, the argument is a {@code List} of payloads, client
+ * library messages or Spring messages.
  *
- * <p>What the method returns is published to the subjects in {@code @SendTo} before the acknowledgement, with a message id made of
- * the message's place in the stream, so that a redelivery does not double it.
+ * <p>The return value is published to the {@code @SendTo} subjects before the acknowledgment. Its message id is derived from the position of
+ * the message in the stream, so that a redelivery does not duplicate it.
  *
- * <p>Every text may have <code>${…}</code> and <code>#{…}</code>. For each attribute that is not set the container factory has a
- * default.
+ * <p>String attributes support <code>${…}</code> placeholders and <code>#{…}</code> SpEL expressions. Unset attributes use the defaults of the
+ * container factory.
  */
 @Documented
 @Reflective(ListenerReflectiveProcessor.class)
@@ -39,34 +39,34 @@ public @interface JetStreamListener {
     /** Name of the stream. */
     String stream() default "";
 
-    /** Durable name of the consumer; instances with the same share the messages. Not for {@link DeliveryMode#ORDERED}. */
+    /** Durable name of the consumer; instances that use the same name share its messages. Not for {@link DeliveryMode#ORDERED}. */
     String consumer() default "";
 
-    /** Filter subjects: wildcards, and placeholders {@code {name}} for {@code @DestinationVariable}; none for all. */
+    /** Filter subjects, which may contain wildcards and {@code {name}} placeholders for {@code @DestinationVariable}; empty for all subjects. */
     String[] subjects() default {};
 
     /** How messages are delivered; {@link DeliveryMode#PULL} if not set. */
     DeliveryMode[] mode() default {};
 
-    /** Who acknowledges; {@link AckMode#AUTO} if not set. */
+    /** The acknowledgment mode; {@link AckMode#AUTO} if not set. */
     AckMode[] ackMode() default {};
 
-    /** How many threads handle messages: 1 keeps their order. */
+    /** Number of threads that process messages; 1 preserves their order. */
     String concurrency() default "";
 
-    /** How many messages the listener holds at most; 1 for work that takes long, so that none waits here. */
+    /** Maximum number of messages that the listener holds; use 1 for long-running work, so that no message is queued locally. */
     String prefetch() default "";
 
-    /** Whether the method takes batches. */
+    /** Whether the method receives batches. */
     boolean batch() default false;
 
-    /** Largest batch. */
+    /** Maximum batch size. */
     String batchSize() default "";
 
-    /** Longest wait for a batch to fill, e.g. {@code 200ms}. */
+    /** Maximum time to wait for a batch to fill, e.g. {@code 200ms}. */
     String batchWait() default "";
 
-    /** Where a new consumer starts; one that exists goes on where it was, but has to have the same policy. */
+    /** Where a new consumer starts. An existing consumer resumes from its position, but must have the same policy. */
     DeliverPolicy[] deliverPolicy() default {};
 
     /** Stream sequence at which a new consumer starts. */
@@ -75,87 +75,87 @@ public @interface JetStreamListener {
     /** Time at which a new consumer starts, e.g. {@code 2026-01-31T12:00:00Z}. */
     String startTime() default "";
 
-    /** After which the server delivers again what was not acknowledged. */
+    /** Time after which the server redelivers an unacknowledged message. */
     String ackWait() default "";
 
-    /** How many messages may wait for their acknowledgement, of all instances together. */
+    /** Maximum number of unacknowledged messages across all instances. */
     String maxAckPending() default "";
 
-    /** How many times the server delivers a message; a guard against messages that kill the process. */
+    /** Maximum number of deliveries of a message; guards against messages that crash the process. */
     String maxDeliver() default "";
 
-    /** Whether messages come without payload. */
+    /** Whether messages are delivered without their payload. */
     String headersOnly() default "";
 
-    /** At once, or with the original pauses. */
+    /** Whether messages are replayed instantly or at their original rate. */
     ReplayPolicy[] replayPolicy() default {};
 
     /** Queue group of a push consumer; the consumer's name if not set. */
     String deliverGroup() default "";
 
-    /** Description of the consumer for people. */
+    /** Human-readable description of the consumer. */
     String description() default "";
 
-    /** What is done about the consumer; {@link Provision#CREATE} if not set. */
+    /** How the consumer is provisioned; {@link Provision#CREATE} if not set. */
     Provision[] provision() default {};
 
-    /** How many times the method may fail on a message before it is a dead letter. */
+    /** Maximum number of failed attempts before a message is dead-lettered. */
     String maxAttempts() default "";
 
     /** Delay after the first failure, e.g. {@code 1s}. */
     String retryDelay() default "";
 
-    /** Factor from one delay to the next. */
+    /** Multiplier applied to the delay after each failure. */
     String retryMultiplier() default "";
 
-    /** Longest delay. */
+    /** Maximum retry delay. */
     String retryMaxDelay() default "";
 
-    /** Exceptions that no retry helps, beside messages that cannot become arguments: a dead letter at once. */
+    /** Non-retryable exceptions: the message is dead-lettered immediately, as it is when it cannot be converted to the method's arguments. */
     Class<? extends Throwable>[] terminal() default {};
 
     /**
-     * Name of a bean of type {@code JetStreamErrorHandler}; it decides instead of the retry attributes. A listener with neither has
-     * that of the container factory, with Spring Boot the only such bean.
+     * The bean name of a {@code JetStreamErrorHandler}, which replaces the retry attributes. A listener with neither uses the container
+     * factory's error handler; with Spring Boot, that is the unique bean of this type.
      */
     String errorHandler() default "";
 
     /**
-     * Subject of dead letters; {@code {stream}}, {@code {consumer}} and {@code {subject}} are replaced. A stream should take it.
-     * {@code none} for none, if the container factory has one.
+     * The dead letter subject, in which {@code {stream}}, {@code {consumer}} and {@code {subject}} are replaced. It should be captured by a
+     * stream. {@code none} disables the container factory's default.
      */
     String deadLetter() default "";
 
-    /** Whether the ack wait begins again and again while messages are here; true if not set. */
+    /** Whether in-progress acknowledgments keep resetting the ack wait while the listener holds a message; true if not set. */
     String progress() default "";
 
-    /** How long the method may take, e.g. {@code 5s}; then it is interrupted and counts as failed. */
+    /** The method's timeout, e.g. {@code 5s}, after which it is interrupted and treated as failed. */
     String timeout() default "";
 
-    /** How long the server's confirmation of an acknowledgement or a publication may take. */
+    /** Maximum time to wait for the server to confirm an acknowledgment or a published message. */
     String confirmTimeout() default "";
 
-    /** How long handlers that run may take to end when the listener stops. */
+    /** Maximum time to wait for running handlers when the listener stops. */
     String shutdownTimeout() default "";
 
-    /** What happens when the listener cannot begin; {@link StartupFailurePolicy#RETRY} if not set. */
+    /** What happens when the listener cannot start consuming; {@link StartupFailurePolicy#RETRY} if not set. */
     StartupFailurePolicy[] startupFailurePolicy() default {};
 
-    /** Pause between attempts to begin. */
+    /** Interval between attempts to start consuming. */
     String retryInterval() default "";
 
-    /** Id in the registry; otherwise made of the names of bean and method. */
+    /** The listener id in the registry; derived from the bean and method names by default. */
     String id() default "";
 
     /** Name of the connection. */
     String connection() default "";
 
-    /** Name of the bean of type {@code Executor} that runs the handlers; one with a thread for each task. */
+    /** The bean name of the {@code Executor} that runs the handlers; it must provide a thread per task. */
     String executor() default "";
 
-    /** Whether it starts with the application. */
+    /** Whether to start automatically with the application context. */
     String autoStartup() default "";
 
-    /** Name of the bean of type {@code NatsListenerContainerFactory} with the defaults. */
+    /** The bean name of the {@code NatsListenerContainerFactory} that supplies the defaults. */
     String containerFactory() default "";
 }

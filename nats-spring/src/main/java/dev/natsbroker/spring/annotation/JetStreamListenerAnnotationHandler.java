@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.springframework.core.annotation.AnnotationUtils;
 
-/** Makes listeners of {@link JetStreamListener}. */
+/** Registers listeners for {@link JetStreamListener}. */
 final class JetStreamListenerAnnotationHandler implements ListenerAnnotationHandler {
     private static final String NO_DEAD_LETTERS = "none";
 
@@ -69,7 +69,7 @@ final class JetStreamListenerAnnotationHandler implements ListenerAnnotationHand
         return endpoint;
     }
 
-    /** What an annotation says; only that changes the builders. */
+    /** The attributes of an annotation; only those that are set are applied to the builders. */
     private record Attributes(JetStreamListener annotation, AttributeResolver values) {
         private static <T> void first(T[] values, Consumer<T> setter) {
             if (values.length > 0) {

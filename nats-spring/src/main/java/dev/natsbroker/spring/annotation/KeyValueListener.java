@@ -11,15 +11,15 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Calls the method for the values of a bucket and for each change of them, one at a time and in order. Each instance of the
- * application sees every change. The watch goes on where it was when the connection or the broker was away.
+ * Marks a method as a listener for the current values of a bucket and all later changes, delivered one at a time and in order. Each instance
+ * of the application sees every change. The watch resumes where it left off after a connection loss or broker outage.
  *
  * <p>Arguments: the value as for {@link Subscribe}, {@code BucketEntry<T>} with key, revision, time and operation,
- * {@code @DestinationVariable} for placeholders of the key pattern, and {@code @Header} with {@code NatsHeaders.KEY},
- * {@code BUCKET}, {@code REVISION} or {@code OPERATION}. With {@link #deletes} the value may be missing: take a
- * {@code BucketEntry}, or {@code @Payload(required = false)}.
+ * {@code @DestinationVariable} for placeholders of the key pattern, and {@code @Header} with {@code NatsHeaders.KEY}, {@code BUCKET},
+ * {@code REVISION} or {@code OPERATION}. With {@link #deletes} the value may be absent: declare a {@code BucketEntry}, or
+ * {@code @Payload(required = false)}.
  *
- * <p>Every text may have <code>${…}</code> and <code>#{…}</code>.
+ * <p>String attributes support <code>${…}</code> placeholders and <code>#{…}</code> SpEL expressions.
  */
 @Documented
 @Reflective(ListenerReflectiveProcessor.class)
@@ -30,42 +30,42 @@ public @interface KeyValueListener {
     /** Name of the bucket. */
     String bucket() default "";
 
-    /** Patterns of keys: wildcards, and placeholders {@code {name}}; none for all keys. */
+    /** Key patterns, which may contain wildcards and {@code {name}} placeholders; empty for all keys. */
     String[] keys() default {};
 
-    /** Whether only changes count, not the values that are there at the start. */
+    /** Whether to deliver only updates, skipping the values that exist at startup. */
     boolean updatesOnly() default false;
 
-    /** Whether all kept changes of each key come at the start, not only its last. */
+    /** Whether to deliver the retained history of each key at startup, rather than only its latest value. */
     boolean history() default false;
 
     /** Whether removals are delivered too. */
     boolean deletes() default false;
 
-    /** Whether changes come without values. */
+    /** Whether entries are delivered without their values. */
     boolean metadataOnly() default false;
 
-    /** How long the method may take, e.g. {@code 5s}; then it is interrupted and counts as failed. */
+    /** The method's timeout, e.g. {@code 5s}, after which it is interrupted and treated as failed. */
     String timeout() default "";
 
-    /** Name of the bean of type {@code NatsListenerErrorHandler}; what it returns goes nowhere. */
+    /** The bean name of a {@code NatsListenerErrorHandler}; its return value is ignored. */
     String errorHandler() default "";
 
     /** What happens when the bucket cannot be watched, e.g. because it is missing. */
     StartupFailurePolicy startupFailurePolicy() default StartupFailurePolicy.RETRY;
 
-    /** Pause between attempts to watch. */
+    /** Interval between attempts to start the watch. */
     String retryInterval() default "";
 
-    /** Id in the registry; otherwise made of the names of bean and method. */
+    /** The listener id in the registry; derived from the bean and method names by default. */
     String id() default "";
 
     /** Name of the connection. */
     String connection() default "";
 
-    /** Whether it starts with the application. */
+    /** Whether to start automatically with the application context. */
     String autoStartup() default "";
 
-    /** Name of the bean of type {@code NatsListenerContainerFactory} with the defaults. */
+    /** The bean name of the {@code NatsListenerContainerFactory} that supplies the defaults. */
     String containerFactory() default "";
 }

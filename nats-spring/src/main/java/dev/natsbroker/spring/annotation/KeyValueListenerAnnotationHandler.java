@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.springframework.core.annotation.AnnotationUtils;
 
-/** Makes listeners of {@link KeyValueListener}. */
+/** Registers listeners for {@link KeyValueListener}. */
 final class KeyValueListenerAnnotationHandler implements ListenerAnnotationHandler {
     @Override
     public boolean isAnnotated(Class<?> targetClass) {

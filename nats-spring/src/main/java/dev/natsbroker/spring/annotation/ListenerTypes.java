@@ -1,10 +1,10 @@
 package dev.natsbroker.spring.annotation;
 
-/** Tells the classes of beans that have listeners. */
+/** Detects bean classes that declare listeners. */
 public final class ListenerTypes {
     private ListenerTypes() {}
 
-    /** Whether beans of this class have methods that receive messages: they must be made although nobody injects them. */
+    /** Returns whether the class has listener methods. Such beans must be instantiated even if they are never injected. */
     public static boolean hasListeners(Class<?> type) {
         return CandidateAnnotations.mayBeOurs(type)
                 && NatsListenerAnnotationBeanPostProcessor.BUILT_IN.stream()

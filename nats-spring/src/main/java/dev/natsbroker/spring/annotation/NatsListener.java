@@ -8,7 +8,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.springframework.core.annotation.AliasFor;
 
-/** The same as {@link Subscribe}, for those who look for a listener. */
+/** Alias for {@link Subscribe} that follows the naming of Spring's other listener annotations. */
 @Documented
 @Subscribe
 @Repeatable(NatsListeners.class)

@@ -27,12 +27,12 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.stereotype.Component;
 
 /**
- * Finds the annotations for listeners on beans, by the {@link ListenerAnnotationHandler}s of the application. Listeners are added
- * to the registry when all singletons are there, so that everything they name can be found.
+ * Bean post-processor that detects listener annotations, using the application's {@link ListenerAnnotationHandler}s. Listeners are registered
+ * after all singletons have been instantiated, so that every bean they reference can be resolved.
  */
 public final class NatsListenerAnnotationBeanPostProcessor
         implements BeanPostProcessor, BeanFactoryAware, SmartInitializingSingleton, Ordered {
-    /** Not beans: they need none, and every bean takes its time at the start. */
+    /** Not registered as beans: they have no dependencies, and every bean adds to the startup time. */
     static final List<ListenerAnnotationHandler> BUILT_IN = List.of(
             new SubscribeAnnotationHandler(),
             new JetStreamListenerAnnotationHandler(),
@@ -48,7 +48,7 @@ public final class NatsListenerAnnotationBeanPostProcessor
     private @Nullable ConfigurableListableBeanFactory beanFactory;
     private @Nullable AttributeResolver values;
 
-    /** A post-processor for the bean factory that it gets. */
+    /** Creates the post-processor; the bean factory is injected later. */
     public NatsListenerAnnotationBeanPostProcessor() {}
 
     @Override
@@ -87,7 +87,7 @@ public final class NatsListenerAnnotationBeanPostProcessor
         return known;
     }
 
-    // As Spring does for @EventListener: there are many such beans, and looking through their methods takes time.
+    // Same shortcut as Spring's for @EventListener: there are many such beans, and scanning their methods is slow.
     private static boolean isOfSpringItself(Class<?> targetClass) {
         String name = targetClass.getName();
         return name.startsWith("org.springframework.boot.")
@@ -115,7 +115,7 @@ public final class NatsListenerAnnotationBeanPostProcessor
         }
     }
 
-    /** Makes none: what they depend on comes through here, too. */
+    /** Does not instantiate the handlers: their dependencies also pass through this post-processor. */
     private boolean hasHandlerBeans() {
         String[] names = handlerNames;
         if (names == null) {
@@ -174,7 +174,7 @@ public final class NatsListenerAnnotationBeanPostProcessor
         return LOWEST_PRECEDENCE;
     }
 
-    /** The container factory for listeners that name none: a bean, or one made of the beans that there are. */
+    /** The container factory for listeners that do not specify one: a bean, or a factory built from the available beans. */
     private static final class DefaultContainerFactory {
         private final ConfigurableListableBeanFactory beanFactory;
         private @Nullable NatsListenerContainerFactory made;

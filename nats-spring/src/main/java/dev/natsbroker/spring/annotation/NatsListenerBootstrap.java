@@ -7,11 +7,11 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
 import org.springframework.core.type.AnnotationMetadata;
 
-/** Registers the infrastructure for annotated listeners, unless it is there. */
+/** Registers the infrastructure for annotated listeners, unless it is already registered. */
 public final class NatsListenerBootstrap implements ImportBeanDefinitionRegistrar {
     private static final String PREFIX = "dev.natsbroker.spring.";
 
-    /** Made by Spring when it reads {@code @Import}. */
+    /** Called by Spring when it processes {@code @Import}. */
     public NatsListenerBootstrap() {}
 
     @Override

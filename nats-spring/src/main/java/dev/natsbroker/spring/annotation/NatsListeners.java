@@ -8,7 +8,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
-/** Several {@link NatsListener} on one method; each is a listener of its own. */
+/** Container annotation for repeated {@link NatsListener} annotations; each defines a separate listener. */
 @Documented
 @Reflective(ListenerReflectiveProcessor.class)
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})

@@ -11,23 +11,22 @@ import org.springframework.aot.hint.annotation.Reflective;
 import org.springframework.core.annotation.AliasFor;
 
 /**
- * Calls the method for messages on core subjects. Arguments:
+ * Marks a method as a listener for messages on core NATS subjects. Supported arguments:
  *
  * <ul>
- *   <li>the payload, with or without {@code @Payload}: {@code byte[]}, {@code String}, or whatever a converter (JSON) makes of
- *       it, also generic or {@code Optional}; checked with {@code @Valid};
- *   <li>{@code @Header}, {@code @Headers}, headers named by {@code NatsHeaders} (subject, reply subject) included;
+ *   <li>the payload, with or without {@code @Payload}: {@code byte[]}, {@code String}, or any type that a converter (JSON) supports, including
+ *       generic types and {@code Optional}; validated with {@code @Valid};
+ *   <li>{@code @Header}, {@code @Headers}, including the headers defined in {@code NatsHeaders} (subject, reply subject);
  *   <li>{@code @DestinationVariable}: the token of a {@code {placeholder}} of the subject;
  *   <li>Spring's {@code Message<T>}, and the client library's {@code Message}, {@code Headers} and {@code Connection}.
  * </ul>
  *
- * A value that the method returns is the reply to whoever asked: an object, a Spring {@code Message} with headers, or a
- * {@code CompletionStage} or {@code Mono} of them; null is no reply. If the message has no reply subject, the value goes to the
- * subjects in {@code @SendTo}. If such a method fails, the caller gets an error reply (ADR-32); methods without a value never
- * reply.
+ * <p>The return value is sent to the requester as the reply: an object, a Spring {@code Message} with headers, or a {@code CompletionStage} or
+ * {@code Mono} of either; null sends no reply. If the message has no reply subject, the value is published to the {@code @SendTo} subjects. If
+ * such a method fails, the requester receives an error reply (ADR-32); methods without a return value never reply.
  *
- * <p>Every attribute may have <code>${…}</code> and <code>#{…}</code>. For each attribute that is not set the container factory
- * has a default.
+ * <p>All attributes support <code>${…}</code> placeholders and <code>#{…}</code> SpEL expressions. Unset attributes use the defaults of the
+ * container factory.
  */
 @Documented
 @Reflective(ListenerReflectiveProcessor.class)
@@ -35,53 +34,53 @@ import org.springframework.core.annotation.AliasFor;
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 public @interface Subscribe {
-    /** Queue group that means none, where the container factory has one. */
+    /** Value for {@link #queue} that disables the container factory's default queue group. */
     String NO_QUEUE = "none";
 
-    /** The same as {@link #subjects}. */
+    /** Alias for {@link #subjects}. */
     @AliasFor("subjects")
     String[] value() default {};
 
     /**
-     * Subjects: wildcards {@code *} and {@code >}, placeholders {@code {name}} for one token and {@code {*name}} at the end for
-     * all the rest. Several may stand in one text, separated by commas.
+     * The subjects to subscribe to. Supports the wildcards {@code *} and {@code >}, {@code {name}} placeholders for one token, and a trailing
+     * {@code {*name}} for all remaining tokens. Each string may be a comma-separated list.
      */
     @AliasFor("value")
     String[] subjects() default {};
 
-    /** Queue group: of all listeners with the same, one gets a message. {@link #NO_QUEUE} means none. */
+    /** The queue group: each message is delivered to only one listener of the group. {@link #NO_QUEUE} means none. */
     String queue() default "";
 
-    /** Id in the registry; otherwise made of the names of bean and method. */
+    /** The listener id in the registry; derived from the bean and method names by default. */
     String id() default "";
 
     /**
-     * How many messages may be in work at a time: 1 keeps their order. A method that returns a {@code CompletionStage} or a
-     * {@code Mono} has a message in work until that completes.
+     * Maximum number of messages processed concurrently; 1 preserves their order. If the method returns a {@code CompletionStage} or a
+     * {@code Mono}, the message counts until that completes.
      */
     String concurrency() default "";
 
-    /** Name of the bean of type {@code Executor} that runs the method, e.g. on virtual threads. */
+    /** The bean name of the {@code Executor} that runs the method, e.g. on virtual threads. */
     String executor() default "";
 
     /** Name of the connection. */
     String connection() default "";
 
-    /** How long the method, and what it returns, may take, e.g. {@code 5s}; then it is interrupted and counts as failed. */
+    /** The timeout for the method and its asynchronous result, e.g. {@code 5s}, after which it is interrupted and treated as failed. */
     String timeout() default "";
 
-    /** Name of the bean of type {@code NatsListenerErrorHandler}; a value that it returns is the reply. */
+    /** The bean name of a {@code NatsListenerErrorHandler}; its return value is sent as the reply. */
     String errorHandler() default "";
 
-    /** Whether it starts with the application. */
+    /** Whether to start automatically with the application context. */
     String autoStartup() default "";
 
-    /** How many messages may wait in memory before the client library drops new ones; 0 for no limit. */
+    /** Maximum number of pending messages in memory before the client library drops new ones; 0 for no limit. */
     String pendingMessages() default "";
 
-    /** How many bytes of messages may wait in memory before the client library drops new ones; 0 for no limit. */
+    /** Maximum number of pending bytes in memory before the client library drops new messages; 0 for no limit. */
     String pendingBytes() default "";
 
-    /** Name of the bean of type {@code NatsListenerContainerFactory} with the defaults. */
+    /** The bean name of the {@code NatsListenerContainerFactory} that supplies the defaults. */
     String containerFactory() default "";
 }

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import org.springframework.core.annotation.AnnotationUtils;
 
-/** Makes listeners of {@link Subscribe}. */
+/** Registers listeners for {@link Subscribe}. */
 final class SubscribeAnnotationHandler implements ListenerAnnotationHandler {
     @Override
     public boolean isAnnotated(Class<?> targetClass) {

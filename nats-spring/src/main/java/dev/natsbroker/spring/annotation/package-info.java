@@ -1,4 +1,4 @@
-/** Annotations for listeners, and what finds them on beans. */
+/** Listener annotations and the infrastructure that detects them on beans. */
 @NullMarked
 package dev.natsbroker.spring.annotation;
 

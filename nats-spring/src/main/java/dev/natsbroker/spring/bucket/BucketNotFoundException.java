@@ -3,13 +3,13 @@ package dev.natsbroker.spring.bucket;
 import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
-/** There is no bucket of this name. */
+/** Thrown when a bucket does not exist. */
 public class BucketNotFoundException extends NatsException {
     private static final long serialVersionUID = 1L;
 
     private final String bucket;
 
-    /** The bucket that is missing, and the kind of bucket that it would be. */
+    /** Creates an exception for the missing bucket of the given kind. */
     public BucketNotFoundException(String kind, String bucket, @Nullable Throwable cause) {
         super(
                 "There is no " + kind + " '" + bucket

@@ -13,13 +13,13 @@ import java.security.NoSuchAlgorithmException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bucket that calls go to, which turns the client library's exceptions into this library's.
+ * The target bucket of an operation. Translates the client library's exceptions into this library's.
  *
- * @param kind what users call it, e.g. {@code key-value bucket}
+ * @param kind user-facing name of the bucket type, e.g. {@code key-value bucket}
  * @param bucket its name
  * @param stream the stream that stores it (ADR-8: {@code KV_}, ADR-20: {@code OBJ_})
- * @param connection where the calls go
- * @param options prefix or domain of JetStream's API, null for the default
+ * @param connection the connection to use
+ * @param options JetStream API prefix or domain, null for the default
  */
 public record BucketTarget(
         String kind,
@@ -27,20 +27,20 @@ public record BucketTarget(
         String stream,
         Connection connection,
         @Nullable JetStreamOptions options) {
-    /** A call of the client library. */
+    /** A call to the client library. */
     @FunctionalInterface
     public interface Call<T extends @Nullable Object> {
-        /** Does the call. */
+        /** Executes the call. */
         T run() throws IOException, JetStreamApiException, InterruptedException, NoSuchAlgorithmException;
     }
 
     /**
-     * Does the call.
+     * Executes the call and translates its exceptions.
      *
-     * @param what what is being done, to go after "Cannot", e.g. {@code get key 'a'}
+     * @param what description of the operation, appended to "Cannot", e.g. {@code get key 'a'}
      * @throws BucketNotFoundException if there is no such bucket
-     * @throws JetStreamException if JetStream refuses
-     * @throws NatsTimeoutException if there was no answer in time
+     * @throws JetStreamException if JetStream rejects the request
+     * @throws NatsTimeoutException if the request times out
      * @throws NatsConnectionException if there is no connection
      */
     public <T extends @Nullable Object> T call(String what, Call<T> call) {
@@ -76,14 +76,14 @@ public record BucketTarget(
                 failure(what) + ": the thread was interrupted; whether the server has done it is not known", e);
     }
 
-    /** What the server answered, as this library's exception. */
+    /** Translates an error response of the server into this library's exception. */
     public NatsException refused(String what, JetStreamApiException e) {
         return e.getApiErrorCode() == JetStreamFailures.STREAM_NOT_FOUND
                 ? new BucketNotFoundException(kind, bucket, e)
                 : JetStreamFailures.refused(failure(what) + ": the request", e);
     }
 
-    /** Beginning of messages. */
+    /** Returns the prefix for exception messages. */
     public String failure(String what) {
         return "Cannot " + what + " in " + kind + " '" + bucket + "'";
     }
@@ -99,7 +99,7 @@ public record BucketTarget(
                 e);
     }
 
-    /** Without a stream nobody listens to its subjects, which looks like silence: so ask what it is. */
+    /** A missing stream has no subscribers on its subjects, which looks like an unresponsive server, so query the stream to find out. */
     private NatsException unanswered(String what, IOException e) {
         if (!isConnected()) {
             return away(what, e);

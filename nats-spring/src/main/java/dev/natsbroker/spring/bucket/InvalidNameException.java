@@ -2,19 +2,19 @@ package dev.natsbroker.spring.bucket;
 
 import dev.natsbroker.spring.NatsException;
 
-/** A bucket, key or object has a name that NATS does not allow. Nothing was sent. */
+/** Thrown when the name of a bucket, key or object is not valid in NATS. Nothing was sent to the server. */
 public class InvalidNameException extends NatsException {
     private static final long serialVersionUID = 1L;
 
     private final String name;
 
-    /** A refused name; {@code message} says what is allowed. */
+    /** Creates an exception for the rejected name; {@code message} states what is allowed. */
     public InvalidNameException(String name, String message) {
         super(message);
         this.name = name;
     }
 
-    /** The refused name. */
+    /** The rejected name. */
     public String getName() {
         return name;
     }

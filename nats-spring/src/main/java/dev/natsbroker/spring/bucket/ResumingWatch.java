@@ -14,15 +14,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch of a bucket that begins again after the last change it delivered whenever the connection comes back, since the server may
- * have forgotten its consumer, and when another connection takes the place of one that was closed. Each beginning is a generation;
- * what older ones still deliver is dropped.
+ * A bucket watch that resumes after the last delivered change on every reconnect, since the server may have discarded its consumer, and when a
+ * closed connection is replaced. Each subscription is a generation; late deliveries from older generations are dropped.
  *
- * <p>{@code delivery} is held during callbacks: two generations have different threads, and callbacks come one at a time.
- * {@code beginning} is held while a generation begins. Closing takes neither, so callbacks may close.
+ * <p>{@code delivery} is held during callbacks, to serialize them across generations, which use different threads. {@code beginning} is held
+ * while a generation starts. Closing takes neither lock, so callbacks may close the watch.
  */
 public abstract class ResumingWatch implements AutoCloseable {
-    /** Instead of a sequence: the last changes, or the whole history, of everything. */
+    /** Special sequence value: start with the latest value, or the full history, of every key. */
     protected static final long FROM_THE_START = -1;
 
     private static final long RETRY_MILLIS = 250;
@@ -38,7 +37,7 @@ public abstract class ResumingWatch implements AutoCloseable {
     private volatile long lastSequence;
     private volatile boolean closed;
 
-    /** A watch that has not begun; {@code updatesOnly} leaves out the entries that exist when it first starts. */
+    /** Creates an unstarted watch; {@code updatesOnly} skips the entries that exist when it first starts. */
     protected ResumingWatch(boolean updatesOnly) {
         this.updatesOnly = updatesOnly;
     }
@@ -46,13 +45,13 @@ public abstract class ResumingWatch implements AutoCloseable {
     /** Subscribes on the connection in use, between {@link #next} and {@link #begun}. */
     protected abstract void subscribe();
 
-    /** Completes when there is a connection, another one if the last was closed. */
+    /** Completes when a connection is available; a new one if the previous one was closed. */
     protected abstract CompletableFuture<Connection> whenConnected();
 
-    /** It cannot go on for now, and tries again; said once for each time. */
+    /** Called once per interruption when the watch cannot resume yet and is retrying. */
     protected abstract void onInterruption(NatsException reason);
 
-    /** Begins; nothing is left behind if that fails. */
+    /** Starts the watch; releases all resources if that fails. */
     public final void start() {
         try {
             begin();
@@ -73,8 +72,8 @@ public abstract class ResumingWatch implements AutoCloseable {
     }
 
     /**
-     * At once if no callback runs: whoever drains the connection after a close would wait in vain for a dispatcher that ends
-     * meanwhile.
+     * Unsubscribes immediately if no callback is running. Otherwise a connection drain after the close would wait in vain for a dispatcher
+     * that terminates in the meantime.
      */
     private void unsubscribeSoon(Connection connection) {
         if (delivery.isHeldByCurrentThread() || !delivery.tryLock()) {
@@ -88,7 +87,7 @@ public abstract class ResumingWatch implements AutoCloseable {
         }
     }
 
-    /** Unsubscribing interrupts the thread of the callbacks, which may be this one: it waits until no callback runs. */
+    /** Unsubscribing interrupts the callback thread, which may be the current thread, so it is deferred until no callback is running. */
     private void unsubscribeLater(Connection connection) {
         try {
             connection.getOptions().getExecutor().execute(this::unsubscribe);
@@ -110,7 +109,7 @@ public abstract class ResumingWatch implements AutoCloseable {
         }
     }
 
-    /** Ends the generation before, and gives the number of the next, which is on this connection. */
+    /** Ends the previous generation and returns the number of the next one, which uses the given connection. */
     protected final int next(Connection connection) {
         listenTo(connection);
         int mine = generation.incrementAndGet();
@@ -119,7 +118,7 @@ public abstract class ResumingWatch implements AutoCloseable {
     }
 
     /**
-     * The sequence to begin with, or {@link #FROM_THE_START}. A bucket that was made again counts from 1 again.
+     * Returns the start sequence, or {@link #FROM_THE_START}. The sequences of a recreated bucket restart at 1.
      *
      * @param last the last sequence of the bucket's stream
      */
@@ -134,12 +133,12 @@ public abstract class ResumingWatch implements AutoCloseable {
         return lastSequence > 0 || updatesOnly ? lastSequence + 1 : FROM_THE_START;
     }
 
-    /** The generation has subscribed; {@code end} unsubscribes it, and may interrupt the thread of its callbacks. */
+    /** Records that the generation has subscribed; {@code end} unsubscribes it and may interrupt its callback thread. */
     protected final void begun(Runnable end) {
         subscription.set(end);
     }
 
-    /** Delivers a change, unless the watch is closed or has begun again since. */
+    /** Delivers a change, unless the watch is closed or has been restarted since. */
     protected final void deliver(int number, long sequence, Runnable callback) {
         deliver(number, () -> {
             lastSequence = sequence;
@@ -147,7 +146,7 @@ public abstract class ResumingWatch implements AutoCloseable {
         });
     }
 
-    /** Delivers something else in turn. */
+    /** Runs a callback other than a change, serialized with the changes. */
     protected final void deliver(int number, Runnable callback) {
         delivery.lock();
         try {

@@ -11,22 +11,22 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Collects what a bucket holds by way of a watch. The client library's own lists return a part as if it were all when the
- * connection is lost meanwhile; this fails. Thread-safe.
+ * Collects the contents of a bucket through a watch. The client library's list methods silently return a partial result if the connection is
+ * lost; this class fails instead. Thread-safe.
  *
  * @param <T> the client library's type of entries
  */
 public final class SnapshotCollector<T> implements Watcher<T> {
     private final BlockingQueue<Optional<T>> received = new LinkedBlockingQueue<>();
 
-    /** A collector that has nothing. */
+    /** Creates an empty collector. */
     public SnapshotCollector() {}
 
     /**
-     * All that there is.
+     * Waits for all entries and returns them.
      *
-     * @param timeout how long it may take from one entry to the next
-     * @throws IOException if it takes longer
+     * @param timeout maximum time between two entries
+     * @throws IOException if the timeout elapses
      */
     public List<T> await(Duration timeout) throws IOException, InterruptedException {
         List<T> entries = new ArrayList<>();

@@ -1,4 +1,4 @@
-/** What key-value buckets and object stores share: calls to JetStream whose errors say which bucket they were about. */
+/** Support shared by key-value buckets and object stores: JetStream calls whose exceptions name the bucket. */
 @NullMarked
 package dev.natsbroker.spring.bucket;
 

@@ -39,7 +39,7 @@ final class CacheEntries {
                 timeToLive == null ? bucket.put(prefix + key, value) : bucket.put(prefix + key, value, timeToLive));
     }
 
-    /** Puts if there is nothing; returns whether it did. */
+    /** Stores the value if the key is absent; returns whether it was stored. */
     boolean create(String key, byte[] value, @Nullable Duration timeToLive) {
         try {
             inBucket(() -> timeToLive == null
@@ -55,7 +55,7 @@ final class CacheEntries {
         long run();
     }
 
-    /** The bucket is made when it is needed, so that nothing connects before. */
+    /** Creates the bucket lazily, to avoid connecting before first use. */
     private void inBucket(Write write) {
         long revision;
         try {
@@ -71,12 +71,12 @@ final class CacheEntries {
         assert revision > 0 : "revisions count from 1";
     }
 
-    /** Removes with a marker that goes away, so that evicted keys do not pile up. */
+    /** Removes the key with an expiring marker, so that evicted keys do not accumulate. */
     void remove(String key) {
         try {
             bucket.purge(prefix + key, MARKER);
         } catch (BucketNotFoundException e) {
-            return; // nothing is there to be removed
+            return; // nothing to remove
         }
     }
 

@@ -9,9 +9,9 @@ import java.util.HexFormat;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Cache keys as tokens of bucket keys. A key's text is its {@code toString()}: 1 and "1" are the same key, in every JVM.
- * A-Z, a-z, 0-9, '-', '_' and '/' stand for themselves; every other byte of the UTF-8 text is {@code =XX} in hex; the empty text
- * is {@code =}. What would be longer than 200 characters is {@code =sha256=} and the hash of the text.
+ * Encodes cache keys as tokens of bucket keys. A key is identified by its {@code toString()}, so 1 and "1" are the same key, in every JVM.
+ * A-Z, a-z, 0-9, '-', '_' and '/' are not escaped; every other UTF-8 byte becomes {@code =XX} in hex; the empty string becomes {@code =}. A
+ * result longer than 200 characters is replaced by {@code =sha256=} and the hash of the string.
  */
 final class CacheKeys {
     private static final int LONGEST = 200;

@@ -3,11 +3,11 @@ package dev.natsbroker.spring.cache;
 import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
-/** A value cannot be written into a cache, or what a cache holds cannot be read. */
+/** Thrown when a cache value cannot be serialized or deserialized. */
 public class CacheValueException extends NatsException {
     private static final long serialVersionUID = 1L;
 
-    /** An exception with a message and what it comes from. */
+    /** Creates an exception with the given message and cause. */
     public CacheValueException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -11,8 +11,8 @@ import org.springframework.core.serializer.support.SerializationDelegate;
 import org.springframework.util.ClassUtils;
 
 /**
- * Values as bytes. The first says what follows: {@code N} null, {@code C} a payload of the converters, {@code J} Java
- * serialization. Thread-safe.
+ * Serializes cache values. The first byte identifies the format: {@code N} null, {@code C} a converted payload, {@code J} Java serialization.
+ * Thread-safe.
  */
 final class CacheValues {
     private static final byte NULL = 'N';

@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** A lock for each key that somebody is loading. Thread-safe. */
+/** Per-key locks for the keys being loaded. Thread-safe. */
 final class KeyLocks {
     private final Map<String, Counted> locks = new ConcurrentHashMap<>();
 
@@ -20,7 +20,7 @@ final class KeyLocks {
     /**
      * Waits for the key's lock.
      *
-     * @return whether it is held now; {@link #release} is needed in both cases
+     * @return whether the lock was acquired; {@link #release} must be called in either case
      */
     boolean acquire(String key, Duration waitAtMost) throws InterruptedException {
         Counted lock = locks.compute(key, (same, present) -> {

@@ -15,12 +15,12 @@ import org.springframework.cache.support.AbstractValueAdaptingCache;
 import org.springframework.cache.support.NullValue;
 
 /**
- * A cache whose entries are keys of a bucket: {@code cacheName.key}, both encoded (a key's text is its {@code toString()}; what
- * a bucket key does not allow is written {@code =XX}, and very long keys are hashed).
+ * A Spring cache that stores its entries in a key-value bucket under {@code cacheName.key}. Both parts are encoded: a key is identified by its
+ * {@code toString()}, characters not allowed in bucket keys are escaped as {@code =XX}, and very long keys are hashed.
  *
- * <p>Loads of one key by {@code get(key, Callable)} and {@code retrieve(key, Supplier)} happen once at a time in this JVM; other
- * JVMs load for themselves. Errors of NATS are thrown as {@link NatsException}: Spring's {@code CacheErrorHandler} decides
- * whether a cache that is away is an error or a miss. Thread-safe.
+ * <p>{@code get(key, Callable)} and {@code retrieve(key, Supplier)} synchronize the loading of a key within this JVM; other JVMs load
+ * independently. NATS errors are thrown as {@link NatsException}, and Spring's {@code CacheErrorHandler} decides whether an unavailable cache
+ * is an error or a miss. Thread-safe.
  */
 public final class NatsCache extends AbstractValueAdaptingCache {
     private static final int CREATE_ATTEMPTS = 3;
@@ -61,7 +61,7 @@ public final class NatsCache extends AbstractValueAdaptingCache {
         return entries.bucket();
     }
 
-    /** How this cache keeps its entries. */
+    /** Returns the configuration of this cache. */
     public NatsCacheConfiguration getConfiguration() {
         return configuration;
     }
@@ -78,7 +78,7 @@ public final class NatsCache extends AbstractValueAdaptingCache {
         put(key, value, configuration.timeToLive().of(key, value));
     }
 
-    /** Puts an entry with a time to live of its own; null for none. */
+    /** Stores an entry with its own time to live; null for no expiration. */
     public void put(Object key, @Nullable Object value, @Nullable Duration timeToLive) {
         entries.put(CacheKeys.encode(key), write(value), timeToLive);
     }
@@ -147,7 +147,7 @@ public final class NatsCache extends AbstractValueAdaptingCache {
         }
     }
 
-    /** Who has waited long enough loads too: loaders may wait for each other's keys. */
+    /** After the wait times out, the caller loads the value itself: loaders may be waiting for each other's keys. */
     private boolean lock(String encoded, Object key) {
         try {
             return loading.acquire(encoded, loadWait);

@@ -6,31 +6,31 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 
 /**
- * How one cache, or each, keeps its entries.
+ * Configuration of a single cache, or the defaults for all caches.
  *
- * @param bucket bucket of the entries; several caches can share one. It is made with the first entry if it is missing; one that
- *     exists needs a history of 1 and a limit marker, which times to live need
- * @param timeToLive how long entries live
- * @param valueType type of the values for the payload converters, e.g. as JSON; null for Java serialization, which reads what it
- *     wrote whatever the type, so that whoever can write to the bucket must be trusted
- * @param cacheNulls whether null is cached like other values
+ * @param bucket the bucket that stores the entries, which several caches can share. If missing, it is created on the first write; an existing
+ *     bucket needs a history of 1 and a limit marker, which per-entry TTLs require
+ * @param timeToLive the time to live of entries
+ * @param valueType the value type for the payload converters (e.g. JSON); null for Java serialization, which deserializes any type, so
+ *     everyone with write access to the bucket must be trusted
+ * @param cacheNulls whether null values are cached
  */
 public record NatsCacheConfiguration(
         String bucket, TimeToLive timeToLive, @Nullable Type valueType, boolean cacheNulls) {
-    /** Bucket of caches by default. */
+    /** Name of the default bucket. */
     public static final String DEFAULT_BUCKET = "cache";
 
-    /** The default: bucket {@code cache}, entries without end, Java serialization, nulls cached. */
+    /** Returns the default configuration: bucket {@code cache}, no expiration, Java serialization, null values cached. */
     public static NatsCacheConfiguration defaults() {
         return new NatsCacheConfiguration(DEFAULT_BUCKET, (key, value) -> null, null, true);
     }
 
-    /** The same with another bucket. */
+    /** Returns a copy with the given bucket. */
     public NatsCacheConfiguration withBucket(String newBucket) {
         return new NatsCacheConfiguration(newBucket, timeToLive, valueType, cacheNulls);
     }
 
-    /** The same with one time to live for all entries: whole seconds, at least one (a fraction is rounded up). */
+    /** Returns a copy with a fixed time to live for all entries, rounded up to whole seconds and at least one second. */
     public NatsCacheConfiguration withTimeToLive(Duration newTimeToLive) {
         if (newTimeToLive.compareTo(Duration.ofSeconds(1)) < 0) {
             throw new IllegalArgumentException(
@@ -39,22 +39,22 @@ public record NatsCacheConfiguration(
         return withTimeToLive((key, value) -> newTimeToLive);
     }
 
-    /** The same with a time to live for each entry. */
+    /** Returns a copy that computes the time to live per entry. */
     public NatsCacheConfiguration withTimeToLive(TimeToLive newTimeToLive) {
         return new NatsCacheConfiguration(bucket, newTimeToLive, valueType, cacheNulls);
     }
 
-    /** The same with values of one type. */
+    /** Returns a copy with the given value type. */
     public NatsCacheConfiguration withValueType(Class<?> newValueType) {
         return new NatsCacheConfiguration(bucket, timeToLive, newValueType, cacheNulls);
     }
 
-    /** The same with values of one generic type. */
+    /** Returns a copy with the given generic value type. */
     public NatsCacheConfiguration withValueType(ParameterizedTypeReference<?> newValueType) {
         return new NatsCacheConfiguration(bucket, timeToLive, newValueType.getType(), cacheNulls);
     }
 
-    /** The same that refuses null. */
+    /** Returns a copy that rejects null values. */
     public NatsCacheConfiguration withoutNulls() {
         return new NatsCacheConfiguration(bucket, timeToLive, valueType, false);
     }

@@ -11,7 +11,7 @@ import org.springframework.cache.Cache;
 import org.springframework.cache.support.AbstractCacheManager;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
-/** Caches on key-value buckets. Does not talk to the server before a cache is used. */
+/** A cache manager backed by key-value buckets. Does not contact the server until a cache is used. */
 public final class NatsCacheManager extends AbstractCacheManager {
     private static final Duration LOAD_WAIT = Duration.ofSeconds(30);
 
@@ -23,18 +23,18 @@ public final class NatsCacheManager extends AbstractCacheManager {
     private Duration loadWait = LOAD_WAIT;
     private boolean dynamic = true;
 
-    /** A manager that makes every cache that is asked for with the same configuration. */
+    /** Creates a manager that creates caches on demand, all with the same configuration. */
     public NatsCacheManager(
             KeyValueOperations keyValue, PayloadConverters converters, NatsCacheConfiguration defaults) {
         this(keyValue, converters, defaults, Map.of());
     }
 
     /**
-     * A manager.
+     * Creates a manager with per-cache configurations.
      *
      * @param converters for caches with a value type
      * @param defaults for caches that are not in {@code configured}
-     * @param configured configurations by name of the cache
+     * @param configured configurations by cache name
      */
     public NatsCacheManager(
             KeyValueOperations keyValue,
@@ -47,17 +47,17 @@ public final class NatsCacheManager extends AbstractCacheManager {
         this.configured = Map.copyOf(configured);
     }
 
-    /** Whether caches that were not configured are made when they are asked for; they are by default. */
+    /** Sets whether caches that are not configured are created on demand; true by default. */
     public void setDynamic(boolean dynamic) {
         this.dynamic = dynamic;
     }
 
-    /** Where asynchronous calls block for the server; a thread each by default. */
+    /** Sets the executor on which asynchronous operations block for the server; a thread per operation by default. */
     public void setExecutor(Executor executor) {
         this.executor = executor;
     }
 
-    /** How long a thread waits for another that loads the same key before it loads too; 30 s by default. */
+    /** Sets how long a thread waits for another thread's load of the same key before it loads the value itself; 30 s by default. */
     public void setLoadWait(Duration loadWait) {
         this.loadWait = loadWait;
     }

@@ -3,11 +3,11 @@ package dev.natsbroker.spring.cache;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Decides how long an entry lives. */
+/** Computes the time to live of a cache entry. */
 @FunctionalInterface
 public interface TimeToLive {
     /**
-     * Time after which the entry goes away: whole seconds, at least one (a fraction is rounded up); null for never.
+     * Returns the entry's time to live, which is rounded up to whole seconds and must be at least one second; null for no expiration.
      *
      * @param value the value, null if null is cached
      */

@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * The server asks the method about each client that wants to connect (auth callout, ADR-26).
+ * Marks a method as an auth callout service (ADR-26), which authenticates and authorizes each connecting client.
  *
  * <pre>{@code
  * @AuthCallout
@@ -19,41 +19,41 @@ import org.springframework.aot.hint.annotation.Reflective;
  * }
  * }</pre>
  *
- * The method returns an {@link AuthDecision}, or a {@code CompletionStage} or {@code Mono} of one. If it fails or takes longer than
- * the server waits, the client is turned away. The request's signature has been verified, and the answer is signed with the
+ * The method returns an {@link AuthDecision}, or a {@code CompletionStage} or {@code Mono} of one. If it fails or exceeds
+ * the server's timeout, the client is rejected. The request's signature has been verified, and the response is signed with the
  * {@link CalloutIssuer}. All instances of an application share the requests.
  *
- * <p>Every attribute may have <code>${…}</code> and <code>#{…}</code>.
+ * <p>All attributes support <code>${…}</code> placeholders and <code>#{…}</code> SpEL expressions.
  */
 @Documented
 @Reflective
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 public @interface AuthCallout {
-    /** Name of the bean of type {@link CalloutIssuer} that signs the answers; otherwise the only such bean. */
+    /** The bean name of the {@link CalloutIssuer} that signs responses; defaults to the unique bean of that type. */
     String issuer() default "";
 
-    /** Queue group: of all instances with the same, one is asked about a client. */
+    /** The queue group: each authorization request is delivered to only one instance of the group. */
     String queue() default AuthCalloutEndpoint.DEFAULT_QUEUE;
 
-    /** Id in the registry; otherwise made of the names of bean and method. */
+    /** The listener id in the registry; derived from the bean and method names by default. */
     String id() default "";
 
-    /** How many clients may be decided about at a time; otherwise 8. */
+    /** Maximum number of authorization requests processed concurrently; 8 by default. */
     String concurrency() default "";
 
-    /** Name of the bean of type {@code Executor} that runs the method, e.g. on virtual threads. */
+    /** The bean name of the {@code Executor} that runs the method, e.g. on virtual threads. */
     String executor() default "";
 
-    /** Name of the connection; its user is one of those that the server's configuration names for the callout. */
+    /** Name of the connection; its user must be one of the auth callout users in the server configuration. */
     String connection() default "";
 
-    /** How long a decision may take, e.g. {@code 1s}; then the client is turned away and the method interrupted. */
+    /** The timeout for a decision, e.g. {@code 1s}, after which the client is rejected and the method is interrupted. */
     String timeout() default "";
 
-    /** Whether it starts with the application. */
+    /** Whether to start automatically with the application context. */
     String autoStartup() default "";
 
-    /** Name of the bean of type {@code NatsListenerContainerFactory} with the defaults. */
+    /** The bean name of the {@code NatsListenerContainerFactory} that supplies the defaults. */
     String containerFactory() default "";
 }

@@ -12,9 +12,9 @@ import java.util.concurrent.Executor;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.Assert;
 
-/** Makes services of {@link AuthCallout}. */
+/** Registers services for {@link AuthCallout}. */
 public final class AuthCalloutAnnotationHandler implements ListenerAnnotationHandler {
-    /** Needs nothing. */
+    /** Creates the handler. */
     public AuthCalloutAnnotationHandler() {}
 
     @Override
@@ -58,7 +58,7 @@ public final class AuthCalloutAnnotationHandler implements ListenerAnnotationHan
         registry.register(endpoint, factory);
     }
 
-    /** Of two services that the same server asks, now one and now the other would decide. */
+    /** With two services on the same server, it would be arbitrary which one decides a request. */
     private static void requireAlone(NatsListenerEndpointRegistry registry, String connection) {
         for (NatsListenerContainer other : registry.getContainers()) {
             Assert.state(

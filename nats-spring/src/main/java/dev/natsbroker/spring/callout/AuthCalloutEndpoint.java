@@ -14,17 +14,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.Assert;
 
-/** A method that decides who may connect. Set it up, then give it to the registry of listeners. */
+/** Endpoint for an auth callout method. Configure it, then add it to the listener registry. */
 public final class AuthCalloutEndpoint implements NatsListenerEndpoint {
     private static final Logger log = LoggerFactory.getLogger(AuthCalloutEndpoint.class);
 
-    /** Where servers ask. */
+    /** The subject on which servers send authorization requests. */
     public static final String SUBJECT = "$SYS.REQ.USER.AUTH";
 
-    /** Queue group of services that name none. */
+    /** The default queue group. */
     public static final String DEFAULT_QUEUE = "auth-callout";
 
-    /** Clients are independent of each other: one that takes long must not hold up the rest. */
+    /** Clients are independent of each other: one slow request must not block the rest. */
     private static final int DEFAULT_CONCURRENCY = 8;
 
     private final CoreListenerEndpoint listener;
@@ -33,11 +33,11 @@ public final class AuthCalloutEndpoint implements NatsListenerEndpoint {
     private final CalloutIssuer issuer;
 
     /**
-     * A service.
+     * Creates an endpoint for the given method.
      *
-     * @param bean whose method it is, perhaps a proxy
-     * @param method takes an {@link AuthRequest} and returns an {@link AuthDecision}, now or later
-     * @param issuer signs the answers
+     * @param bean the target bean, possibly a proxy
+     * @param method takes an {@link AuthRequest} and returns an {@link AuthDecision}, synchronously or asynchronously
+     * @param issuer signs the responses
      */
     public AuthCalloutEndpoint(String id, Object bean, Method method, CalloutIssuer issuer) {
         this.listener = new CoreListenerEndpoint(id, List.of(SUBJECT));
@@ -58,27 +58,27 @@ public final class AuthCalloutEndpoint implements NatsListenerEndpoint {
         listener.setConnection(connection);
     }
 
-    /** Queue group; of all services with the same, one is asked about a client. */
+    /** Sets the queue group: each authorization request is delivered to only one service of the group. */
     public void setQueue(String queue) {
         listener.setQueue(queue);
     }
 
-    /** How many clients may be decided about at a time. */
+    /** Sets the maximum number of authorization requests processed concurrently. */
     public void setConcurrency(int concurrency) {
         listener.setConcurrency(concurrency);
     }
 
-    /** What runs the method. */
+    /** Sets the executor that runs the method. */
     public void setExecutor(Executor executor) {
         listener.setExecutor(executor);
     }
 
-    /** How long a decision may take; null means what the container factory says. */
+    /** Sets the timeout for a decision; null to use the container factory's default. */
     public void setTimeout(@Nullable Duration timeout) {
         listener.setTimeout(timeout);
     }
 
-    /** Whether it starts with the application; null means what the container factory says. */
+    /** Whether to start automatically with the application context; null to use the container factory's default. */
     public void setAutoStartup(@Nullable Boolean autoStartup) {
         listener.setAutoStartup(autoStartup);
     }
@@ -90,7 +90,7 @@ public final class AuthCalloutEndpoint implements NatsListenerEndpoint {
                 called.hasResult(),
                 () -> called.getShortLogMessage() + " decides about nobody; it must return an "
                         + AuthDecision.class.getName());
-        // What the server's configuration needs, and what nobody sees in the seeds.
+        // The server configuration needs the public keys, which cannot be read off the seeds.
         log.info("Auth callout '{}' answers for auth_callout with issuer {}{}", getId(), issuer.getPublicKey(), xkey());
         CalloutHandler handler = new CalloutHandler(getId(), called, issuer);
         listener.setHandler(handler);

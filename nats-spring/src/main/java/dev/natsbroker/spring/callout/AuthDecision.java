@@ -1,19 +1,19 @@
 package dev.natsbroker.spring.callout;
 
-/** What a service says about a client: an {@link AuthorizedUser} or a {@link Refusal}. */
+/** The result of an auth callout for a client: an {@link AuthorizedUser} or a {@link Refusal}. */
 public sealed interface AuthDecision permits AuthorizedUser, AuthDecision.Refusal {
-    /** Turns the client away; the reason goes to the log of the server, not to the client. */
+    /** Rejects the client; the reason is logged by the server and not sent to the client. */
     static Refusal refuse(String reason) {
         return new Refusal(reason);
     }
 
     /**
-     * The client may not connect.
+     * A decision that rejects the client.
      *
-     * @param reason for the log of the server
+     * @param reason the reason, for the server log
      */
     record Refusal(String reason) implements AuthDecision {
-        /** Without a reason, the server would take it for a broken answer. */
+        /** Ensures that there is a reason; without one, the server would treat the response as malformed. */
         public Refusal {
             reason = reason.isBlank() ? "no reason given" : reason;
         }

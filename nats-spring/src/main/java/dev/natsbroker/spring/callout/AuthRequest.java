@@ -5,15 +5,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server asks whether a client may connect.
+ * A server's authorization request for a connecting client.
  *
- * @param server who asks; it has signed the request
- * @param client who wants to connect
- * @param credentials what the client has sent to prove who it is
- * @param tls the client's TLS connection; null without TLS, and from servers that do not tell
- * @param userKey public NKey that the server has made for this login; the answer is about it
- * @param issuer public NKey that the server's configuration names as the issuer of answers
- * @param expires when the client will have given up
+ * @param server the server that sent and signed the request
+ * @param client the connecting client
+ * @param credentials the credentials that the client presented
+ * @param tls the client's TLS connection; null without TLS, or if the server does not report it
+ * @param userKey the public NKey that the server generated for this connection; the subject of the response
+ * @param issuer the public NKey that the server configuration names as the issuer of responses
+ * @param expires when the request expires and the client is no longer waiting
  */
 public record AuthRequest(
         Server server,
@@ -25,13 +25,13 @@ public record AuthRequest(
         Instant expires) {
 
     /**
-     * A server.
+     * The requesting server.
      *
      * @param id its public NKey
      * @param name its name
      * @param host the address that it listens on
-     * @param version the version of nats-server that it is, or is compatible with
-     * @param cluster name of its cluster, null without
+     * @param version its nats-server version, or the version it is compatible with
+     * @param cluster name of its cluster, null if absent
      * @param tags its tags
      */
     public record Server(
@@ -43,15 +43,15 @@ public record AuthRequest(
             List<String> tags) {}
 
     /**
-     * A client.
+     * The connecting client.
      *
      * @param host the address that it connects from
-     * @param id its number on the server, as in monitoring and logs
-     * @param name the name that it gives itself, null without
+     * @param id its connection id on the server, as in monitoring and logs
+     * @param name its connection name, null if absent
      * @param kind {@code Client}, or {@code Leafnode} for a server
      * @param type {@code nats}, {@code websocket} or {@code mqtt}; null for a leaf node
-     * @param language what its library is written in, null if it does not tell
-     * @param version version of its library, null if it does not tell
+     * @param language language of its client library, null if not reported
+     * @param version version of its library, null if not reported
      */
     public record Client(
             String host,
@@ -67,8 +67,8 @@ public record AuthRequest(
      *
      * @param version such as {@code 1.3}
      * @param cipher name of the cipher suite
-     * @param certificates what the client has shown, in PEM, if the server has not verified it
-     * @param verifiedChains what the server has verified, in PEM; each chain begins with the client's own certificate
+     * @param certificates the certificates that the client presented, in PEM, if the server has not verified them
+     * @param verifiedChains the certificate chains that the server verified, in PEM; each chain begins with the client's own certificate
      */
     public record Tls(
             @Nullable String version,
@@ -77,15 +77,15 @@ public record AuthRequest(
             List<List<String>> verifiedChains) {}
 
     /**
-     * What a client has sent, none of it checked by the server. Its text leaves out secrets.
+     * The credentials that a client presented, none of them verified by the server. {@code toString()} omits secrets.
      *
-     * @param username name of a user, null without
-     * @param password password, null without
-     * @param token token, null without
-     * @param jwt user JWT, null without
-     * @param nkey public NKey; only {@link #provenNkey} tells whether the client has its seed
-     * @param signature the nonce signed with the NKey, null without
-     * @param nonce what the server had sent to be signed, null if nothing was signed
+     * @param username name of a user, null if absent
+     * @param password password, null if absent
+     * @param token token, null if absent
+     * @param jwt user JWT, null if absent
+     * @param nkey public NKey; only {@link #provenNkey} proves that the client holds its seed
+     * @param signature the nonce signed with the NKey, null if absent
+     * @param nonce the nonce that the server sent for signing, null if nothing was signed
      */
     public record Credentials(
             @Nullable String username,
@@ -96,7 +96,7 @@ public record AuthRequest(
             @Nullable String signature,
             @Nullable String nonce) {
 
-        /** The public NKey of the client if it has the seed, as its signature proves; null otherwise. */
+        /** Returns the client's public NKey if its signature proves that it holds the seed; null otherwise. */
         public @Nullable String provenNkey() {
             return nkey != null && signature != null && nonce != null && NkeySignature.isValid(nkey, nonce, signature)
                     ? nkey

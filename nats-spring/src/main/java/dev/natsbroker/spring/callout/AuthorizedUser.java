@@ -9,15 +9,15 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
 
 /**
- * A user that may connect, and what it may do. Begin with {@link #in}; each method returns a changed copy.
+ * An authorized user and its permissions. Start with {@link #in}; each method returns a modified copy.
  *
- * @param account name of the account that it belongs to
- * @param name its name in monitoring and logs; null for the key that the server has made for it
- * @param publish subjects that it may publish to
- * @param subscribe subjects that it may subscribe to, each perhaps with a queue group after a blank
- * @param responses how far it may answer requests on subjects that it must not publish to; null for not at all
- * @param limits what its connection may use
- * @param expires when the server closes its connection; null for never
+ * @param account name of the user's account
+ * @param name the user's name in monitoring and logs; null for the key that the server generated
+ * @param publish the publish permissions
+ * @param subscribe the subscribe permissions; a subject may be followed by a space and a queue group
+ * @param responses the permission to reply to requests on subjects that the user cannot otherwise publish to; null for none
+ * @param limits the connection limits
+ * @param expires when the server closes the connection; null for never
  */
 public record AuthorizedUser(
         String account,
@@ -31,73 +31,73 @@ public record AuthorizedUser(
     private static final Pattern SUBJECT = Pattern.compile("[^\\s.]+(\\.[^\\s.]+)*");
     private static final Pattern SUBJECT_WITH_QUEUE = Pattern.compile(SUBJECT + "( " + SUBJECT + ")?");
 
-    /** Checks names and subjects: the server would refuse the answer, and only its log would tell. */
+    /** Validates names and subjects: the server would reject an invalid response and report that only in its own log. */
     public AuthorizedUser {
         Assert.isTrue(!account.isBlank(), "An authorized user needs an account; the default account is $G");
         publish.requireMatch(SUBJECT, "publish to");
         subscribe.requireMatch(SUBJECT_WITH_QUEUE, "subscribe to");
     }
 
-    /** A user of this account that may do everything there. */
+    /** Creates a user with full permissions in the given account. */
     public static AuthorizedUser in(String account) {
         return new AuthorizedUser(account, null, SubjectRules.ALL, SubjectRules.ALL, null, Limits.NONE, null);
     }
 
-    /** With a name for monitoring and logs. */
+    /** Returns a copy with the given name for monitoring and logs. */
     public AuthorizedUser named(@Nullable String newName) {
         return new AuthorizedUser(account, newName, publish, subscribe, responses, limits, expires);
     }
 
-    /** May publish to these subjects too; the first ones make all others forbidden. */
+    /** Adds subjects to the publish allow list; once it has entries, all other subjects are denied. */
     public AuthorizedUser allowPublish(String... subjects) {
         return withPublish(publish.allowing(List.of(subjects)));
     }
 
-    /** Must not publish to these subjects, whatever is allowed. */
+    /** Adds subjects to the publish deny list, which takes precedence over the allow list. */
     public AuthorizedUser denyPublish(String... subjects) {
         return withPublish(publish.denying(List.of(subjects)));
     }
 
-    /** May subscribe to these subjects too; the first ones make all others forbidden. Requests need {@code _INBOX.>}. */
+    /** Adds subjects to the subscribe allow list; once it has entries, all other subjects are denied. Requests need {@code _INBOX.>}. */
     public AuthorizedUser allowSubscribe(String... subjects) {
         return withSubscribe(subscribe.allowing(List.of(subjects)));
     }
 
-    /** Must not subscribe to these subjects, whatever is allowed. */
+    /** Adds subjects to the subscribe deny list, which takes precedence over the allow list. */
     public AuthorizedUser denySubscribe(String... subjects) {
         return withSubscribe(subscribe.denying(List.of(subjects)));
     }
 
-    /** With other rules for publishing. */
+    /** Returns a copy with the given publish permissions. */
     public AuthorizedUser withPublish(SubjectRules rules) {
         return new AuthorizedUser(account, name, rules, subscribe, responses, limits, expires);
     }
 
-    /** With other rules for subscriptions. */
+    /** Returns a copy with the given subscribe permissions. */
     public AuthorizedUser withSubscribe(SubjectRules rules) {
         return new AuthorizedUser(account, name, publish, rules, responses, limits, expires);
     }
 
-    /** May send so many replies to each request that it gets, within this time. */
+    /** Allows up to {@code max} replies to each received request, within the given time. */
     public AuthorizedUser allowResponses(int max, Duration within) {
         return new AuthorizedUser(account, name, publish, subscribe, new Responses(max, within), limits, expires);
     }
 
-    /** With other limits. */
+    /** Returns a copy with the given limits. */
     public AuthorizedUser withLimits(Limits newLimits) {
         return new AuthorizedUser(account, name, publish, subscribe, responses, newLimits, expires);
     }
 
-    /** The server closes the connection then; the client has to log in again. Null for never. */
+    /** Returns a copy that expires at the given time, when the server closes the connection and the client must reauthenticate; null for never. */
     public AuthorizedUser until(@Nullable Instant newExpires) {
         return new AuthorizedUser(account, name, publish, subscribe, responses, limits, newExpires);
     }
 
     /**
-     * Subjects that are allowed and denied.
+     * Allowed and denied subjects.
      *
-     * @param allow may have wildcards; none for all
-     * @param deny wins over what is allowed
+     * @param allow the allow list, which may contain wildcards; empty to allow all
+     * @param deny the deny list, which takes precedence
      */
     public record SubjectRules(List<String> allow, List<String> deny) {
         /** Everything is allowed. */
@@ -137,18 +137,18 @@ public record AuthorizedUser(
     }
 
     /**
-     * Replies to requests.
+     * Permission to reply to requests.
      *
-     * @param max replies to each request
-     * @param within time after the request
+     * @param max maximum number of replies per request
+     * @param within how long after the request replies are allowed
      */
     public record Responses(int max, Duration within) {}
 
     /**
-     * What a connection may use; -1 for no limit.
+     * Connection limits; -1 for no limit.
      *
-     * @param subscriptions number of subscriptions
-     * @param payload bytes of a message
+     * @param subscriptions maximum number of subscriptions
+     * @param payload maximum message size in bytes
      */
     public record Limits(long subscriptions, long payload) {
         /** No limits but those of the account and the server. */

@@ -17,11 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.messaging.Message;
 
-/** From a server's request to the method that decides, and back with a signed answer. Thread-safe. */
+/** Passes a server's authorization request to the callout method and returns the signed response. Thread-safe. */
 final class CalloutHandler implements ListenerHandler, NatsListenerErrorHandler {
     private static final Logger log = LoggerFactory.getLogger(CalloutHandler.class);
 
-    /** Has the public curve key of a server that encrypts its request. */
+    /** Header that carries the public curve key of a server that encrypts its request. */
     private static final String XKEY_HEADER = "Nats-Server-Xkey";
 
     private final String id;
@@ -55,11 +55,11 @@ final class CalloutHandler implements ListenerHandler, NatsListenerErrorHandler 
         return answer;
     }
 
-    /** The client learns at once that it is turned away, rather than when the server has waited long enough. */
+    /** Rejects the client immediately instead of letting the server time out. */
     @Override
     public Object handleError(Message<?> message, ListenerExecutionException failure) {
         if (failure.getFailure() instanceof InvalidMessageException || !(message instanceof ListenerMessage received)) {
-            throw failure; // nobody who could be answered
+            throw failure; // no valid request to respond to
         }
         AuthRequest request = read(received);
         boolean late = failure.getFailure() instanceof ListenerTimeoutException;
@@ -74,7 +74,7 @@ final class CalloutHandler implements ListenerHandler, NatsListenerErrorHandler 
                 AuthDecision.refuse(late ? "the service took too long" : "the service failed, see its log"));
     }
 
-    /** The mistake is easily made and hard to see: the service answers, and the server turns everybody away. */
+    /** This misconfiguration is common and hard to spot: the service responds, but the server rejects every client. */
     private void warnOfAnotherIssuer(AuthRequest request) {
         String expected = request.issuer();
         if (!issuer.getPublicKey().equals(expected) && !warned.getAndSet(true)) {
@@ -112,7 +112,7 @@ final class CalloutHandler implements ListenerHandler, NatsListenerErrorHandler 
         return issuer.seal(issuer.answer(request, decided).getBytes(StandardCharsets.US_ASCII), xkeyOf(message));
     }
 
-    /** Without the names that the client gives itself: they may hold anything. */
+    /** Omits the names supplied by the client, which may contain anything. */
     private static String client(AuthRequest request) {
         return "client " + request.client().id() + " of server "
                 + request.server().id() + ", from " + request.client().host() + ",";

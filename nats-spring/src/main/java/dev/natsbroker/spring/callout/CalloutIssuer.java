@@ -13,9 +13,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The account key that signs what a callout service answers; the server's configuration names its public key as {@code issuer}. It may
- * have a curve key besides, which the configuration names as {@code xkey}, for requests and answers that nobody else can read.
- * Immutable. Its text has no secret.
+ * The account key that signs the responses of an auth callout service; the server configuration names its public key as {@code issuer}. It may
+ * also have a curve key, configured on the server as {@code xkey}, to encrypt requests and responses. Immutable. {@code toString()} reveals no
+ * secrets.
  */
 public final class CalloutIssuer {
     private static final int CLAIMS_VERSION = 2;
@@ -33,10 +33,10 @@ public final class CalloutIssuer {
     }
 
     /**
-     * The issuer with this seed.
+     * Creates an issuer from the given seed.
      *
      * @param seed of an account key ({@code SA…}), as {@code nsc generate nkey --account} and {@code nk -gen account} print it
-     * @throws IllegalArgumentException if it is none; the message does not have it
+     * @throws IllegalArgumentException if the seed is invalid; the exception message does not contain it
      */
     public static CalloutIssuer ofSeed(String seed) {
         return ofSeed(seed, Clock.systemUTC());
@@ -49,7 +49,7 @@ public final class CalloutIssuer {
                 return new CalloutIssuer(key, String.valueOf(key.getPublicKey()), null, clock);
             }
         } catch (RuntimeException | GeneralSecurityException | IOException e) {
-            // Not as a cause: nobody knows what its text quotes.
+            // Not chained as the cause: its message might quote the seed.
         }
         throw new IllegalArgumentException(
                 "The issuer of a callout service needs the seed of an account key: it begins with"
@@ -57,10 +57,10 @@ public final class CalloutIssuer {
     }
 
     /**
-     * The same issuer for servers that encrypt their requests.
+     * Returns a copy with a curve key, for servers that encrypt their requests.
      *
      * @param seed of a curve key ({@code SX…}), as {@code nk -gen curve} prints it
-     * @throws IllegalArgumentException if it is none; the message does not have it
+     * @throws IllegalArgumentException if the seed is invalid; the exception message does not contain it
      */
     public CalloutIssuer withXkeySeed(String seed) {
         try {
@@ -90,9 +90,9 @@ public final class CalloutIssuer {
     }
 
     /**
-     * A request as it was before the server encrypted it.
+     * Decrypts a request.
      *
-     * @param sender public curve key of the server; null if it has not encrypted anything
+     * @param sender public curve key of the server; null if the request is not encrypted
      */
     byte[] open(byte[] request, @Nullable String sender) {
         if (sender == null) {
@@ -111,12 +111,12 @@ public final class CalloutIssuer {
         }
     }
 
-    /** An answer that only the receiver can read, if there is one. */
+    /** Encrypts a response for the receiver, if there is one. */
     byte[] seal(byte[] answer, @Nullable String receiver) {
         return xkey == null || receiver == null ? answer : xkey.seal(answer, receiver);
     }
 
-    /** The signed answer to a request. */
+    /** Creates the signed response to a request. */
     String answer(AuthRequest request, AuthDecision decision) {
         Map<String, JsonValue> nats = new LinkedHashMap<>();
         if (decision instanceof AuthorizedUser user) {
@@ -137,7 +137,7 @@ public final class CalloutIssuer {
         }
         Instant expires = user.expires();
         if (expires != null) {
-            // To a server, zero and less mean that the user never expires.
+            // The server treats zero or less as "never expires".
             claims.put("exp", new JsonValue(Math.max(1, expires.getEpochSecond())));
         }
         return sign(claims, grants(user), "user");

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Base64;
 
-/** Checks what others have signed with their NKeys. */
+/** Verifies NKey signatures. */
 final class NkeySignature {
     private NkeySignature() {}
 
@@ -16,7 +16,7 @@ final class NkeySignature {
             return NKey.fromPublicKey(publicKey.toCharArray())
                     .verify(text.getBytes(StandardCharsets.UTF_8), decode(signature));
         } catch (RuntimeException | GeneralSecurityException | IOException e) {
-            // Whatever a client has sent for a key, the library fails on it in many ways.
+            // The library throws many different exceptions for a malformed key from a client.
             return false;
         }
     }

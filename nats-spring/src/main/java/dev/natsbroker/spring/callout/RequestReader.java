@@ -14,12 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** From the claims of a request, whose signature has been checked, to an {@link AuthRequest}. */
+/** Converts the claims of a request with a verified signature into an {@link AuthRequest}. */
 final class RequestReader {
     private static final String AUDIENCE = "nats-authorization-request";
     private static final String TYPE = "authorization_request";
 
-    /** Clocks of servers and services differ; a request that is older than this was sent again by somebody. */
+    /** Tolerated clock skew between server and service; an older request is a replay. */
     private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
 
     private final Clock clock;
@@ -29,9 +29,9 @@ final class RequestReader {
     }
 
     /**
-     * The request.
+     * Reads the request.
      *
-     * @throws InvalidMessageException if it is none, not from the server that it names, or long over
+     * @throws InvalidMessageException if it is not an authorization request, is not from the server that it names, or has long expired
      */
     AuthRequest read(JsonValue claims) {
         JsonValue nats = object(claims, "nats");

@@ -13,7 +13,7 @@ import java.util.Base64;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** JWTs as NATS has them: signed with an NKey, whose public key is the issuer. */
+/** Reads and writes NATS JWTs, which are signed with an NKey whose public key is the issuer. */
 final class SignedToken {
     private static final String ALGORITHM = "ed25519-nkey";
     private static final String HEADER = encode("{\"typ\":\"JWT\",\"alg\":\"" + ALGORITHM + "\"}");
@@ -21,9 +21,9 @@ final class SignedToken {
     private SignedToken() {}
 
     /**
-     * The claims of a token whose issuer has signed it.
+     * Verifies the issuer's signature and returns the token's claims.
      *
-     * @throws InvalidMessageException if it is none, or the signature is wrong
+     * @throws InvalidMessageException if the input is not a JWT, or the signature is invalid
      */
     static JsonValue read(byte[] text) {
         String token = new String(text, StandardCharsets.US_ASCII);
@@ -55,7 +55,7 @@ final class SignedToken {
         }
     }
 
-    /** A token with these claims, signed with the key. */
+    /** Creates a token with the given claims, signed with the key. */
     static String write(NKey signer, Map<String, JsonValue> claims) {
         String signed = HEADER + "." + encode(new JsonValue(claims).toJson());
         try {

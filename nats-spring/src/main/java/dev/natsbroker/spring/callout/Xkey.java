@@ -16,8 +16,8 @@ import org.bouncycastle.crypto.params.ParametersWithIV;
 import org.bouncycastle.math.ec.rfc7748.X25519;
 
 /**
- * A curve key, which encrypts for the owner of another one. Immutable. The client library knows no such keys, but brings what they are
- * made of.
+ * A curve key (xkey), which encrypts messages for the holder of another curve key. Immutable. The client library does not support
+ * such keys, but includes the cryptographic primitives.
  *
  * <pre>
  * "xkv1" | nonce (24) | Poly1305 of the rest (16) | text, XSalsa20
@@ -30,7 +30,7 @@ final class Xkey {
     private static final int HEADER = 4 + NONCE + MAC;
     private static final int KEY = 32;
 
-    /** The first five bits of a seed stand for S, those of a public key for X; a seed has both. */
+    /** The first five bits of a seed encode S, those of a public key for X; a seed has both. */
     private static final int SEED_PREFIX = 18 << 3;
 
     private static final int CURVE_PREFIX = 23 << 3;
@@ -46,7 +46,7 @@ final class Xkey {
         this.secret = secret;
     }
 
-    /** A new key. */
+    /** Generates a new key. */
     static Xkey create() {
         byte[] secret = new byte[KEY];
         RANDOM.nextBytes(secret);
@@ -54,9 +54,9 @@ final class Xkey {
     }
 
     /**
-     * The key with this seed ({@code SX…}).
+     * Creates a key from the given seed ({@code SX…}).
      *
-     * @throws IllegalArgumentException if it is none; the message does not have it
+     * @throws IllegalArgumentException if the seed is invalid; the exception message does not contain it
      */
     static Xkey ofSeed(String seed) {
         byte[] raw = decode(seed);
@@ -75,7 +75,7 @@ final class Xkey {
         return Arrays.copyOfRange(raw, 1, raw.length);
     }
 
-    /** Without the checksum at the end. */
+    /** Decodes a key and strips the trailing checksum. */
     private static byte[] decode(String text) {
         byte[] raw = Encoding.base32Decode(text.trim().toCharArray());
         int end = raw.length - 2;
@@ -109,7 +109,7 @@ final class Xkey {
         return String.valueOf(Encoding.base32Encode(raw));
     }
 
-    /** {@code text} for the owner of a public key. */
+    /** Encrypts {@code text} for the holder of the given public key. */
     byte[] seal(byte[] text, String receiver) {
         byte[] sealed = new byte[HEADER + text.length];
         byte[] nonce = new byte[NONCE];
@@ -124,9 +124,9 @@ final class Xkey {
     }
 
     /**
-     * What the owner of a public key has sealed for this one.
+     * Decrypts a message that the holder of the given public key sealed for this key.
      *
-     * @throws GeneralSecurityException if it is not from there, not for this key, or damaged
+     * @throws GeneralSecurityException if it is from another sender, for another key, or corrupt
      */
     byte[] open(byte[] sealed, String sender) throws GeneralSecurityException {
         if (sealed.length < HEADER || !Arrays.equals(VERSION, Arrays.copyOf(sealed, VERSION.length))) {
@@ -166,7 +166,7 @@ final class Xkey {
         return cipher;
     }
 
-    /** HSalsa20 without a nonce: what both sides have in common is no key yet, as its bits are not evenly spread. */
+    /** HSalsa20 without a nonce: the shared secret cannot be used as a key directly, because its bits are not uniformly distributed. */
     private static byte[] hash(byte[] shared) {
         int[] key = new int[KEY / 4];
         ByteBuffer.wrap(shared).order(ByteOrder.LITTLE_ENDIAN).asIntBuffer().get(key);
@@ -180,7 +180,7 @@ final class Xkey {
         Salsa20Engine.salsaCore(20, in, out);
         ByteBuffer hashed = ByteBuffer.allocate(KEY).order(ByteOrder.LITTLE_ENDIAN);
         for (int i : new int[] {0, 5, 10, 15, 6, 7, 8, 9}) {
-            hashed.putInt(out[i] - in[i]); // the core adds what went in, the hash does not
+            hashed.putInt(out[i] - in[i]); // the Salsa20 core adds its input to the output, HSalsa20 does not
         }
         return hashed.array();
     }

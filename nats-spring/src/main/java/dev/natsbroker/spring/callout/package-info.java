@@ -1,4 +1,4 @@
-/** Services that decide who may connect to the server: auth callout (ADR-26). */
+/** Auth callout services (ADR-26), which authenticate and authorize clients on behalf of the server. */
 @NullMarked
 package dev.natsbroker.spring.callout;
 

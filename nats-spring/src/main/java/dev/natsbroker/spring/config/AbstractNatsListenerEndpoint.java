@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
 
-/** What listeners of all kinds have. */
+/** Base class with the properties common to all listener endpoints. */
 abstract class AbstractNatsListenerEndpoint implements NatsListenerEndpoint {
     private final String id;
     private String connection = "";
@@ -30,12 +30,12 @@ abstract class AbstractNatsListenerEndpoint implements NatsListenerEndpoint {
         this.connection = connection;
     }
 
-    /** How long the handler may take; null means what the container factory says. */
+    /** Sets the handler timeout; null to use the container factory's default. */
     public final void setTimeout(@Nullable Duration timeout) {
         this.timeout = timeout;
     }
 
-    /** Whether it starts with the application; null means what the container factory says. */
+    /** Whether to start automatically with the application context; null to use the container factory's default. */
     public final void setAutoStartup(@Nullable Boolean autoStartup) {
         this.autoStartup = autoStartup;
     }
@@ -62,7 +62,7 @@ abstract class AbstractNatsListenerEndpoint implements NatsListenerEndpoint {
         return method;
     }
 
-    /** The bean's method as a listener, which may have arguments of these types beside those of all listeners. */
+    /** Adapts the bean's method, which may declare arguments of the given types in addition to the standard ones. */
     final ListenerMethod listenerMethod(NatsListenerContainerFactory defaults, Class<?>... providedTypes) {
         Method called = method();
         Assert.state(bean != null, () -> "Listener '" + id + "' has no bean for its method");

@@ -14,12 +14,11 @@ import org.springframework.core.annotation.RepeatableContainers;
 import org.springframework.util.ConcurrentReferenceHashMap;
 
 /**
- * The annotated methods of classes. Each class is looked through once, whatever number of annotations is asked for: a bean is
- * asked for those of all kinds of listeners, and at the start of an application the search takes longer than all else that a
- * listener needs. Thread-safe.
+ * Caches the annotated methods of classes. Each class is scanned only once: every bean is queried for the annotations of all listener kinds,
+ * and at startup the scan costs more than the rest of a listener's setup. Thread-safe.
  */
 final class AnnotatedMethods {
-    /** With soft references, since nobody asks again when the application has started. */
+    /** Uses soft references, since the cache is not needed after startup. */
     private static final Map<Class<?>, Map<Method, MergedAnnotations>> KNOWN = new ConcurrentReferenceHashMap<>();
 
     private AnnotatedMethods() {}

@@ -12,8 +12,8 @@ import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * Resolves attributes of annotations: all are text that may have <code>${…}</code> and <code>#{…}</code>; empty text means that
- * the attribute was not set. Errors name the attribute.
+ * Resolves annotation attributes. All are strings that may contain <code>${…}</code> placeholders and <code>#{…}</code> SpEL expressions; an
+ * empty string means that the attribute is not set. Error messages name the attribute.
  */
 public final class AttributeResolver {
     private final ConfigurableBeanFactory beanFactory;
@@ -21,9 +21,9 @@ public final class AttributeResolver {
     private final Function<ConfigurableBeanFactory, NatsListenerContainerFactory> defaultFactory;
 
     /**
-     * A resolver.
+     * Creates a resolver.
      *
-     * @param defaultFactory finds the container factory for listeners that name none
+     * @param defaultFactory supplies the container factory for listeners that do not specify one
      */
     public AttributeResolver(
             ConfigurableBeanFactory beanFactory,
@@ -33,7 +33,7 @@ public final class AttributeResolver {
         this.defaultFactory = defaultFactory;
     }
 
-    /** The text, empty for none. */
+    /** Resolves a string; empty if the attribute is not set. */
     public String text(String attribute, String value) {
         if (value.isEmpty()) {
             return value;
@@ -46,7 +46,7 @@ public final class AttributeResolver {
         }
     }
 
-    /** The texts; each may stand for several that are separated by commas. */
+    /** Resolves a list of strings; each value may itself be a comma-separated list. */
     public List<String> texts(String attribute, String... values) {
         List<String> all = new ArrayList<>();
         for (String value : values) {
@@ -59,7 +59,7 @@ public final class AttributeResolver {
         return all;
     }
 
-    /** The whole number, {@code otherwise} if the attribute was not set. */
+    /** Resolves an integer; {@code otherwise} if the attribute was not set. */
     public long number(String attribute, String value, long otherwise) {
         if (value.isEmpty()) {
             return otherwise;
@@ -68,7 +68,7 @@ public final class AttributeResolver {
         return number == null ? otherwise : number;
     }
 
-    /** True or false, {@code otherwise} if the attribute was not set. */
+    /** Resolves a boolean; {@code otherwise} if the attribute was not set. */
     public boolean flag(String attribute, String value, boolean otherwise) {
         Boolean flag = parse(attribute, value, AttributeResolver::parseFlag);
         return flag == null ? otherwise : flag;
@@ -81,18 +81,18 @@ public final class AttributeResolver {
         throw new IllegalArgumentException("allowed are true and false");
     }
 
-    /** The duration, such as {@code 500ms}, {@code 10s} or {@code PT10S}; null if the attribute was not set. */
+    /** Resolves a duration, such as {@code 500ms}, {@code 10s} or {@code PT10S}; null if the attribute was not set. */
     public @Nullable Duration duration(String attribute, String value) {
         return value.isEmpty() ? null : parse(attribute, value, DurationFormatterUtils::detectAndParse);
     }
 
-    /** The bean with the name that the attribute says, null if the attribute was not set. */
+    /** Returns the bean named by the attribute; null if the attribute was not set. */
     public <T> @Nullable T optionalBean(String attribute, String value, Class<T> type) {
         String name = text(attribute, value);
         return name.isEmpty() ? null : bean(attribute, name, type);
     }
 
-    /** The bean with this name. */
+    /** Returns the bean with the given name. */
     public <T> T bean(String attribute, String name, Class<T> type) {
         try {
             return beanFactory.getBean(name, type);
@@ -102,12 +102,12 @@ public final class AttributeResolver {
         }
     }
 
-    /** The bean factory, for what has no attribute. */
+    /** Returns the bean factory, for lookups that no attribute covers. */
     public ConfigurableBeanFactory getBeanFactory() {
         return beanFactory;
     }
 
-    /** The container factory for listeners that name none. */
+    /** Returns the container factory for listeners that do not specify one. */
     NatsListenerContainerFactory defaultContainerFactory() {
         return defaultFactory.apply(beanFactory);
     }

@@ -23,9 +23,9 @@ import org.springframework.validation.Validator;
 import org.springframework.validation.annotation.ValidationAnnotationUtils;
 
 /**
- * Makes the elements of a batch method's list: messages of the client library or of Spring as they are, everything else by the
- * converters, and checked when the list is annotated with {@code @Valid}. An empty payload is null where the method allows that, by
- * {@code @Payload(required = false)} or {@code List<@Nullable T>}; bytes and text may be empty anyway.
+ * Creates the elements of a batch method's list argument. Client library and Spring messages are passed as is; other types are converted, and
+ * validated if the list is annotated with {@code @Valid}. An empty payload becomes null if the method allows it with {@code @Payload(required
+ * = false)} or {@code List<@Nullable T>}; byte arrays and strings may always be empty.
  */
 final class BatchElements {
     private static final Set<Type> MAYBE_EMPTY = Set.of(byte[].class, String.class, Object.class);
@@ -89,7 +89,7 @@ final class BatchElements {
         return ValidationAnnotationUtils.determineValidationHints(annotation) != null;
     }
 
-    /** One that cannot be read is a failure of its own, whatever converter or validator throw. */
+    /** An unreadable element fails individually, whatever the converter or validator throws. */
     private @Nullable Object read(Message message) {
         if (isEmpty(message) && !asMessage && !MAYBE_EMPTY.contains(payloadType)) {
             if (nullable) {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
 
 /**
- * A listener on core subjects. What is not set comes from the container factory. Set it up, then give it to
- * {@link NatsListenerEndpointRegistry#register}.
+ * Endpoint for a listener on core NATS subjects. Unset properties use the defaults of the container factory. Configure the endpoint, then pass
+ * it to {@link NatsListenerEndpointRegistry#register}.
  */
 public final class CoreListenerEndpoint extends InvokingListenerEndpoint {
     private static final String NO_QUEUE = "none";
@@ -30,7 +30,7 @@ public final class CoreListenerEndpoint extends InvokingListenerEndpoint {
     private @Nullable Long pendingBytesMax;
 
     /**
-     * A listener with an id on subjects, which may have wildcards and placeholders.
+     * Creates an endpoint with the given id and subjects, which may contain wildcards and placeholders.
      *
      * @throws IllegalArgumentException if there are no subjects, or one is not valid
      */
@@ -45,32 +45,32 @@ public final class CoreListenerEndpoint extends InvokingListenerEndpoint {
         this.queue = queue;
     }
 
-    /** Where values go if a message has no reply subject; placeholders get the values of those in the listener's subject. */
+    /** Sets the subjects for return values if a message has no reply subject; placeholders are filled from those in the listener's subject. */
     public void setSendTo(List<String> sendTo) {
         this.sendTo = List.copyOf(sendTo);
     }
 
-    /** How many messages may be in work at a time. */
+    /** Sets the maximum number of messages processed concurrently. */
     public void setConcurrency(int concurrency) {
         this.concurrency = concurrency;
     }
 
-    /** What runs the handler. */
+    /** Sets the executor that runs the handler. */
     public void setExecutor(Executor executor) {
         this.executor = executor;
     }
 
-    /** How many messages may wait in memory, 0 for no limit. */
+    /** Sets the maximum number of pending messages in memory; 0 for no limit. */
     public void setPendingMessagesMax(long pendingMessagesMax) {
         this.pendingMessagesMax = pendingMessagesMax;
     }
 
-    /** How many bytes may wait in memory, 0 for no limit. */
+    /** Sets the maximum number of pending bytes in memory; 0 for no limit. */
     public void setPendingBytesMax(long pendingBytesMax) {
         this.pendingBytesMax = pendingBytesMax;
     }
 
-    /** Puts something around what watches the processing of messages. */
+    /** Sets a decorator for the observation of message processing. */
     public void setObservationDecorator(UnaryOperator<ListenerObservation> observationDecorator) {
         this.observationDecorator = observationDecorator;
     }

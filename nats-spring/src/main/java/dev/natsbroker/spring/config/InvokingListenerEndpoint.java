@@ -5,7 +5,7 @@ import dev.natsbroker.spring.listener.NatsListenerErrorHandler;
 import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 
-/** A listener whose handler is called for one message after the other, and is not asked again when it fails. */
+/** Base class for endpoints whose handler is invoked once per message, without retries. */
 abstract class InvokingListenerEndpoint extends AbstractNatsListenerEndpoint {
     private @Nullable ListenerHandler handler;
     private @Nullable NatsListenerErrorHandler errorHandler;
@@ -14,17 +14,17 @@ abstract class InvokingListenerEndpoint extends AbstractNatsListenerEndpoint {
         super(id);
     }
 
-    /** The code that is called. */
+    /** Sets the handler to invoke. */
     public final void setHandler(ListenerHandler handler) {
         this.handler = handler;
     }
 
-    /** The method of a bean that is called; its arguments are as for the annotation of this kind of listener. */
+    /** Sets the bean method to invoke; it supports the same arguments as the annotation for this kind of listener. */
     public final void setMethod(Object bean, Method method) {
         setBeanMethod(bean, method);
     }
 
-    /** Handler for failures; null means that of the container factory. */
+    /** Sets the error handler; null to use the container factory's. */
     public final void setErrorHandler(@Nullable NatsListenerErrorHandler errorHandler) {
         this.errorHandler = errorHandler;
     }
@@ -37,6 +37,6 @@ abstract class InvokingListenerEndpoint extends AbstractNatsListenerEndpoint {
         return handler == null ? methodHandler(defaults) : handler;
     }
 
-    /** Calls the bean's method. */
+    /** Creates a handler that invokes the bean's method. */
     abstract ListenerHandler methodHandler(NatsListenerContainerFactory defaults);
 }

@@ -13,9 +13,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
 
-/**
- * What JetStream listeners do not say themselves. Set it up before the first listener; from then on it is only read.
- */
+/** Default settings for JetStream listeners. Configure them before the first listener is created; afterwards they are only read. */
 public final class JetStreamListenerDefaults {
     private Consumer<ListenerSettings.Builder> settings = builder -> {};
     private Consumer<ConsumerSettings.Builder> consumer = builder -> {};
@@ -25,10 +23,10 @@ public final class JetStreamListenerDefaults {
     private Supplier<ScheduledExecutorService> scheduler = SingletonSupplier.of(ListenerScheduler::create);
     private @Nullable Executor executor;
 
-    /** Defaults of this library. */
+    /** Creates an instance with this library's defaults. */
     public JetStreamListenerDefaults() {}
 
-    /** Sets up how listeners work, e.g. {@code builder -> builder.deadLetterSubject("dead.{stream}.{consumer}")}. */
+    /** Sets a customizer for the listener settings, e.g. {@code builder -> builder.deadLetterSubject("dead.{stream}.{consumer}")}. */
     public void setSettings(Consumer<ListenerSettings.Builder> settings) {
         this.settings = settings;
     }
@@ -38,7 +36,7 @@ public final class JetStreamListenerDefaults {
         return settings;
     }
 
-    /** Sets up consumers, e.g. {@code builder -> builder.provision(Provision.VALIDATE)}. */
+    /** Sets a customizer for the consumer settings, e.g. {@code builder -> builder.provision(Provision.VALIDATE)}. */
     public void setConsumer(Consumer<ConsumerSettings.Builder> consumer) {
         this.consumer = consumer;
     }
@@ -48,7 +46,7 @@ public final class JetStreamListenerDefaults {
         return consumer;
     }
 
-    /** Retries of listeners without an error handler; what a listener says replaces single values. */
+    /** Sets the retry settings for listeners without an error handler; a listener can override individual values. */
     public void setRetry(RetrySettings retry) {
         this.retry = retry;
     }
@@ -58,7 +56,10 @@ public final class JetStreamListenerDefaults {
         return retry;
     }
 
-    /** Decides about failures of listeners that have neither an error handler nor retries of their own; null for the retries. */
+    /**
+     * Sets the error handler for listeners that have neither their own error handler nor their own retry settings; null to use the retry
+     * settings.
+     */
     public void setErrorHandler(@Nullable JetStreamErrorHandler errorHandler) {
         this.errorHandler = errorHandler;
     }
@@ -78,7 +79,7 @@ public final class JetStreamListenerDefaults {
         return streamDefinitions;
     }
 
-    /** Runs progress signals; shared by all listeners. */
+    /** Sets the scheduler for in-progress acknowledgments, which all listeners share. */
     public void setScheduler(ScheduledExecutorService scheduler) {
         this.scheduler = () -> scheduler;
     }
@@ -89,8 +90,8 @@ public final class JetStreamListenerDefaults {
     }
 
     /**
-     * Runs handlers, e.g. on virtual threads. Each listener occupies as many threads as its concurrency for as long as it runs,
-     * so that a pool with a limit is the wrong thing; null, the default, makes a thread for each.
+     * Sets the executor that runs handlers, e.g. on virtual threads. A running listener permanently occupies as many threads as its
+     * concurrency, so a bounded pool is not suitable. With null, the default, a thread is created per task.
      */
     public void setExecutor(@Nullable Executor executor) {
         this.executor = executor;

@@ -23,7 +23,7 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.util.Assert;
 
 /**
- * A listener on a stream. What is not set comes from the container factory. Set it up, then give it to
+ * Endpoint for a listener on a stream. Unset properties use the defaults of the container factory. Configure the endpoint, then pass it to
  * {@link NatsListenerEndpointRegistry#register}.
  */
 public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoint {
@@ -40,7 +40,7 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
     private @Nullable Executor executor;
 
     /**
-     * A listener with an id on a stream.
+     * Creates an endpoint with the given id for a stream.
      *
      * @param consumer durable name; null for an ordered consumer
      */
@@ -50,51 +50,51 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
         this.consumer = consumer;
     }
 
-    /** Subjects to which messages are restricted; with wildcards and placeholders. */
+    /** Sets the filter subjects, which may contain wildcards and placeholders. */
     public void setSubjects(List<String> subjects) {
         this.subjects = subjects.stream().map(SubjectPattern::parse).toList();
     }
 
-    /** The code that is called for each message. */
+    /** Sets the handler to invoke for each message. */
     public void setHandler(JetStreamMessageHandler handler) {
         this.handler = handler;
     }
 
-    /** The code that is called for batches. */
+    /** Sets the handler to invoke for each batch. */
     public void setBatchHandler(JetStreamBatchHandler batchHandler) {
         this.batchHandler = batchHandler;
     }
 
-    /** The method of a bean that is called for messages, or for batches; its arguments are as for {@code @JetStreamListener}. */
+    /** Sets the bean method to invoke for messages or batches; it supports the same arguments as {@code @JetStreamListener}. */
     public void setMethod(Object bean, Method method, boolean batch) {
         setBeanMethod(bean, method);
         this.batch = batch;
     }
 
-    /** Where what the method returns is published; placeholders get the values of those in the listener's subjects. */
+    /** Sets the subjects to which return values are published; placeholders are filled from those in the listener's subjects. */
     public void setSendTo(List<String> sendTo) {
         this.sendTo = sendTo.stream().map(SubjectPattern::parse).toList();
     }
 
-    /** Sets up the consumer. */
+    /** Sets a customizer for the consumer settings. */
     public void setConsumerSettings(Consumer<ConsumerSettings.Builder> consumerSettings) {
         this.consumerSettings = consumerSettings;
     }
 
-    /** Sets up how the listener works. */
+    /** Sets a customizer for the listener settings. */
     public void setSettings(Consumer<ListenerSettings.Builder> settings) {
         this.settings = settings;
     }
 
     /**
-     * Changes the retries of the container factory, and takes them in place of its error handler; of no effect if
-     * {@link #setSettings} sets an error handler.
+     * Customizes the container factory's retry settings and uses them instead of its error handler. Has no effect if {@link #setSettings} sets
+     * an error handler.
      */
     public void setRetry(UnaryOperator<RetrySettings> retry) {
         this.retry = retry;
     }
 
-    /** What runs the handlers. */
+    /** Sets the executor that runs the handlers. */
     public void setExecutor(@Nullable Executor executor) {
         this.executor = executor;
     }
@@ -147,7 +147,7 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
         return common == null ? defaults.getRetry() : common;
     }
 
-    /** The factory's executor only if it has a thread for every task: these tasks last as long as the listener. */
+    /** Uses the factory's executor only if it provides a thread per task, because these tasks run as long as the listener. */
     private @Nullable Executor executor(NatsListenerContainerFactory defaults) {
         if (executor != null) {
             return executor;

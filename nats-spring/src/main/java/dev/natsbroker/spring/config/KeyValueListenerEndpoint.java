@@ -21,8 +21,8 @@ import java.util.List;
 import org.springframework.core.ResolvableType;
 
 /**
- * A listener on changes of a bucket. What is not set comes from the container factory. Set it up, then give it to
- * {@link NatsListenerEndpointRegistry#register}.
+ * Endpoint for a listener on the changes of a key-value bucket. Unset properties use the defaults of the container factory. Configure the
+ * endpoint, then pass it to {@link NatsListenerEndpointRegistry#register}.
  */
 public final class KeyValueListenerEndpoint extends InvokingListenerEndpoint {
     private final String bucket;
@@ -32,9 +32,9 @@ public final class KeyValueListenerEndpoint extends InvokingListenerEndpoint {
     private Duration retryInterval = Duration.ofSeconds(2);
 
     /**
-     * A listener with an id on a bucket.
+     * Creates an endpoint with the given id for a bucket.
      *
-     * @param keys patterns of keys, with wildcards and placeholders; none for all keys
+     * @param keys key patterns, which may contain wildcards and placeholders; empty for all keys
      */
     public KeyValueListenerEndpoint(String id, String bucket, List<String> keys) {
         super(id);
@@ -43,7 +43,7 @@ public final class KeyValueListenerEndpoint extends InvokingListenerEndpoint {
                 .stream().map(SubjectPattern::parse).toList();
     }
 
-    /** What is watched; the values that are there and changes of them, without deletes, if not set. */
+    /** Sets the watch options; by default, current values and updates are delivered, but not deletes. */
     public void setOptions(List<KeyValueWatchOption> options) {
         this.options = List.copyOf(options);
     }
@@ -53,7 +53,7 @@ public final class KeyValueListenerEndpoint extends InvokingListenerEndpoint {
         this.startupFailurePolicy = startupFailurePolicy;
     }
 
-    /** Pause between attempts to watch; 2 s if not set. */
+    /** Sets the interval between attempts to start the watch; 2 s if not set. */
     public void setRetryInterval(Duration retryInterval) {
         this.retryInterval = retryInterval;
     }

@@ -6,7 +6,7 @@ import org.springframework.core.convert.ConversionService;
 import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Is made when something is converted for the first time: many listeners have no argument that is. Thread-safe. */
+/** A conversion service that is created on first use, since many listeners have no argument to convert. Thread-safe. */
 final class LazyConversionService implements ConversionService {
     private final SingletonSupplier<ConversionService> delegate;
 

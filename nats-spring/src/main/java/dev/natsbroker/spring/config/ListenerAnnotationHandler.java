@@ -1,18 +1,18 @@
 package dev.natsbroker.spring.config;
 
 /**
- * Knows one annotation that makes listeners. Beans of this type are found by the bean post-processor for listeners; they are
- * created early, so they should need no other beans but ask {@link ListenerBean} for them.
+ * Strategy that registers listeners for one annotation type. The listener bean post-processor detects beans of this type. They are
+ * instantiated early, so they should look up other beans through {@link ListenerBean} rather than depend on them.
  */
 public interface ListenerAnnotationHandler {
     /** Whether the class, or one of its methods, has the annotation. Called once per class. */
     boolean isAnnotated(Class<?> targetClass);
 
     /**
-     * Adds the listeners of a bean whose class {@link #isAnnotated}; when all singletons are there, or later for beans that are
-     * created later.
+     * Registers the listeners of a bean whose class {@link #isAnnotated}. Called after all singletons are instantiated, or on creation for
+     * later beans.
      *
-     * @throws IllegalArgumentException if the annotation says something that makes no sense
+     * @throws IllegalArgumentException if the annotation's attributes are invalid
      */
     void register(ListenerBean bean, NatsListenerEndpointRegistry registry);
 }

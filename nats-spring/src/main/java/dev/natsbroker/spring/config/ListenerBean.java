@@ -10,23 +10,23 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.messaging.handler.annotation.SendTo;
 
 /**
- * A bean with annotations for listeners.
+ * A bean with listener annotations.
  *
  * @param bean the bean, perhaps a proxy
  * @param name its name
  * @param targetClass the class behind the proxy
- * @param values resolves what the annotations' attributes say
+ * @param values resolves annotation attributes
  */
 public record ListenerBean(Object bean, String name, Class<?> targetClass, AttributeResolver values) {
     /**
-     * The methods with the annotation, directly, through a composed annotation, from an interface or repeated, each with all its
-     * annotations.
+     * Returns the methods that have the annotation (directly, as a meta-annotation, from an interface or repeated), each with all its
+     * occurrences.
      */
     public <A extends Annotation> Map<Method, List<A>> annotatedMethods(Class<A> annotationType) {
         return annotatedMethods(targetClass, annotationType);
     }
 
-    /** The same for a class. */
+    /** Returns the annotated methods of the given class, each with all occurrences of the annotation. */
     public static <A extends Annotation> Map<Method, List<A>> annotatedMethods(
             Class<?> targetClass, Class<A> annotationType) {
         return AnnotatedMethods.of(targetClass, annotationType);
@@ -41,13 +41,13 @@ public record ListenerBean(Object bean, String name, Class<?> targetClass, Attri
         return AopUtils.selectInvocableMethod(method, bean.getClass());
     }
 
-    /** The id that an annotation says, or one made of the names of bean and method that no other listener has. */
+    /** Returns the id specified by the attribute, or a unique id derived from the bean and method names. */
     public String idOf(String attribute, Method method, NatsListenerEndpointRegistry registry) {
         String id = values.text("id", attribute);
         return id.isEmpty() ? registry.uniqueId(name + "." + method.getName()) : id;
     }
 
-    /** The subjects that {@code @SendTo} on the method says; none without it. */
+    /** Returns the subjects of the method's {@code @SendTo}; empty without that annotation. */
     public List<String> sendTo(Method method) {
         SendTo sendTo = AnnotatedElementUtils.findMergedAnnotation(method, SendTo.class);
         return sendTo == null ? List.of() : values.texts("@SendTo", sendTo.value());

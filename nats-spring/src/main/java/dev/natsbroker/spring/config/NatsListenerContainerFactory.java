@@ -21,11 +21,11 @@ import org.springframework.util.Assert;
 import org.springframework.validation.Validator;
 
 /**
- * Makes containers of all kinds of listeners, and holds what their endpoints do not say themselves. Set it up before the first
- * listener; from then on it is only read.
+ * Creates containers for all kinds of listeners and holds the defaults for their endpoints. Configure it before the first listener is created;
+ * afterwards it is only read.
  */
 public final class NatsListenerContainerFactory implements BeanFactoryAware {
-    /** Name of the bean that is used where no other is named. */
+    /** The bean name of the default container factory. */
     public static final String BEAN_NAME = "natsListenerContainerFactory";
 
     private final NatsConnections connections;
@@ -46,18 +46,18 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
     private @Nullable Duration timeout;
     private @Nullable ConfigurableBeanFactory beanFactory;
 
-    /** A factory for listeners on these connections with these converters. */
+    /** Creates a factory with the given connections and converters. */
     public NatsListenerContainerFactory(NatsConnections connections, PayloadConverters converters) {
         this.connections = connections;
         this.converters = converters;
     }
 
-    /** A stopped container for {@code endpoint}. */
+    /** Creates a stopped container for {@code endpoint}. */
     public NatsListenerContainer createContainer(NatsListenerEndpoint endpoint) {
         return endpoint.createContainer(this);
     }
 
-    /** Makes methods that are called for messages, with the converters, the validator and the resolvers of this factory. */
+    /** Creates a listener method factory that uses this factory's converters, validator and argument resolvers. */
     public ListenerMethodFactory createMethodFactory() {
         return new ListenerMethodFactory(converters, conversionService, validator, argumentResolvers, beanFactory);
     }
@@ -72,17 +72,17 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
         return connections;
     }
 
-    /** Read payloads of messages and write those of replies. */
+    /** Returns the converters that read message payloads and write replies. */
     public PayloadConverters getConverters() {
         return converters;
     }
 
-    /** Turns headers and tokens of subjects into the types of arguments. */
+    /** Sets the conversion service that converts headers and subject tokens to argument types. */
     public void setConversionService(ConversionService conversionService) {
         this.conversionService = conversionService;
     }
 
-    /** Checks arguments with {@code @Valid} or {@code @Validated}; none by default. */
+    /** Sets the validator for arguments annotated with {@code @Valid} or {@code @Validated}; none by default. */
     public void setValidator(@Nullable Validator validator) {
         this.validator = validator;
     }
@@ -92,7 +92,7 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
         return validator;
     }
 
-    /** What JetStream listeners do not say themselves. */
+    /** Sets the defaults for JetStream listeners. */
     public void setJetStream(JetStreamListenerDefaults jetStream) {
         this.jetStream = jetStream;
     }
@@ -102,12 +102,12 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
         return jetStream;
     }
 
-    /** Adds resolvers that are asked before the built-in ones. */
+    /** Adds argument resolvers that take precedence over the built-in ones. */
     public void addArgumentResolvers(List<? extends HandlerMethodArgumentResolver> resolvers) {
         argumentResolvers.addAll(resolvers);
     }
 
-    /** Handler for failures of listeners that name none; by default they are logged and answered with an error reply. */
+    /** Sets the error handler for listeners that do not specify one; by default, failures are logged and an error reply is sent. */
     public void setErrorHandler(@Nullable NatsListenerErrorHandler errorHandler) {
         this.errorHandler = errorHandler;
     }
@@ -118,8 +118,8 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
     }
 
     /**
-     * Runs the handlers, e.g. on virtual threads. Without one they run on the thread that receives, or, with a concurrency above
-     * one, on threads of the listener's own.
+     * Sets the executor that runs the handlers, e.g. on virtual threads. Without one, handlers run on the receiving thread or, if the
+     * concurrency is above 1, on the listener's own threads.
      */
     public void setExecutor(@Nullable Executor executor) {
         this.executor = executor;
@@ -130,7 +130,7 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
         return executor;
     }
 
-    /** How many handlers of a listener may run at a time; 1, the default, keeps messages in order. */
+    /** Sets the maximum number of concurrent handler invocations per listener; the default of 1 preserves message order. */
     public void setConcurrency(int concurrency) {
         Assert.isTrue(concurrency > 0, () -> "concurrency is " + concurrency + ", allowed is 1 or more");
         this.concurrency = concurrency;
@@ -141,7 +141,7 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
         return concurrency;
     }
 
-    /** Queue group of listeners that name none; null, the default, means none. */
+    /** Sets the queue group for listeners that do not specify one; null, the default, for none. */
     public void setQueue(@Nullable String queue) {
         this.queue = queue;
     }
@@ -151,7 +151,7 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
         return queue;
     }
 
-    /** How long a handler may take before it is interrupted; null, the default, means without limit. */
+    /** Sets the timeout after which a handler is interrupted; null, the default, for no limit. */
     public void setTimeout(@Nullable Duration timeout) {
         this.timeout = timeout;
     }
@@ -161,7 +161,7 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
         return timeout;
     }
 
-    /** How long handlers that run may take to end when their listener is stopped; 5 s by default. */
+    /** Sets the maximum time to wait for running handlers when their listener stops; 5 s by default. */
     public void setShutdownTimeout(Duration shutdownTimeout) {
         this.shutdownTimeout = shutdownTimeout;
     }
@@ -171,7 +171,7 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
         return shutdownTimeout;
     }
 
-    /** Whether listeners that do not say so start with the application; true by default. */
+    /** Sets whether listeners start with the application context unless they specify otherwise; true by default. */
     public void setAutoStartup(boolean autoStartup) {
         this.autoStartup = autoStartup;
     }
@@ -182,10 +182,10 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
     }
 
     /**
-     * How much may wait in memory for a core listener before the client library drops messages (slow consumer).
+     * Sets the pending limits of core listeners, above which the client library drops messages (slow consumer).
      *
      * @param messagesMax number of messages, 0 for no limit; 524,288 by default
-     * @param bytesMax their bytes, 0 for no limit; 64 MiB by default
+     * @param bytesMax number of bytes, 0 for no limit; 64 MiB by default
      */
     public void setPendingLimits(long messagesMax, long bytesMax) {
         this.pendingMessagesMax = messagesMax;
@@ -202,7 +202,7 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
         return pendingBytesMax;
     }
 
-    /** Watches the processing of messages; nothing by default. */
+    /** Sets the observation for message processing; none by default. */
     public void setObservation(ListenerObservation observation) {
         this.observation = observation;
     }

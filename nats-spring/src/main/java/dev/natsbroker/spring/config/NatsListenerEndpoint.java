@@ -2,16 +2,16 @@ package dev.natsbroker.spring.config;
 
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 
-/** What an annotation or an application says of one listener; each kind of listener has its own. */
+/** Model of a listener, defined by an annotation or programmatically. Each kind of listener has its own implementation. */
 public interface NatsListenerEndpoint {
     /** Id of the listener, unique in its registry. */
     String getId();
 
     /**
-     * A stopped container for this listener.
+     * Creates a stopped container for this listener.
      *
-     * @param defaults what the endpoint does not say itself
-     * @throws IllegalArgumentException if what it says makes no sense
+     * @param defaults supplies the settings that the endpoint does not specify
+     * @throws IllegalArgumentException if the endpoint's configuration is invalid
      */
     NatsListenerContainer createContainer(NatsListenerContainerFactory defaults);
 }

@@ -20,10 +20,10 @@ import org.springframework.context.ApplicationEventPublisherAware;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * All listeners of an application by their ids. Starts and stops them with the application; listeners may be added and removed
- * at any time. What happens to them is published as {@link NatsListenerEvent}s.
+ * Registry of an application's listener containers by id. Starts and stops them with the application context; listeners may be added and
+ * removed at any time. Their state changes are published as {@link NatsListenerEvent}s.
  *
- * <p>Thread-safe. The lock keeps additions and removals apart from starting and stopping; look-ups do not take it.
+ * <p>Thread-safe. The lock serializes registration and removal with starting and stopping; lookups do not take it.
  */
 public final class NatsListenerEndpointRegistry implements SmartLifecycle, ApplicationEventPublisherAware {
     /** Name of the bean. */
@@ -31,7 +31,7 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
 
     private final Lock lock = new ReentrantLock();
     private final Map<String, NatsListenerContainer> containers = new ConcurrentHashMap<>();
-    /** Listeners that ran when the registry was stopped, so that a paused application goes on with them. */
+    /** Listeners that were running when the registry was stopped, to be restarted when a paused application resumes. */
     private final Set<String> stoppedWhileRunning = ConcurrentHashMap.newKeySet();
 
     private final List<Consumer<NatsListenerContainer>> observers = new CopyOnWriteArrayList<>();
@@ -43,7 +43,7 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
         this.events = publisher;
     }
 
-    /** Calls {@code observer} for each listener that there is, and for each that will be added. */
+    /** Calls {@code observer} for each current and future listener. */
     public void onRegistration(Consumer<NatsListenerContainer> observer) {
         lock.lock();
         try {
@@ -55,11 +55,11 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
     }
 
     /**
-     * Adds a listener; it starts at once if this registry has started and the listener starts by itself. One that cannot start is
-     * not added.
+     * Registers a listener, and starts it immediately if this registry is running and the listener has auto-startup enabled. A listener that
+     * fails to start is not registered.
      *
-     * @return its container
-     * @throws IllegalArgumentException if the id is taken or the endpoint makes no sense
+     * @return the listener's container
+     * @throws IllegalArgumentException if the id is already in use or the endpoint is invalid
      */
     public NatsListenerContainer register(NatsListenerEndpoint endpoint, NatsListenerContainerFactory factory) {
         lock.lock();
@@ -99,7 +99,7 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
         }
     }
 
-    /** {@code base}, or if a listener has that id, {@code base} with the first free number. */
+    /** Returns {@code base} or, if that id is in use, {@code base} with the first free number appended. */
     public String uniqueId(String base) {
         String id = base;
         for (int i = 2; containers.containsKey(id); i++) {
@@ -108,7 +108,7 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
         return id;
     }
 
-    /** Stops a listener and forgets it; whether there was one with this id. */
+    /** Stops and removes a listener; returns whether a listener with this id existed. */
     public boolean unregister(String id) {
         lock.lock();
         try {
@@ -142,19 +142,19 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
         return container;
     }
 
-    /** All containers, in no order. */
+    /** All containers, in no particular order. */
     public Collection<NatsListenerContainer> getContainers() {
         return List.copyOf(containers.values());
     }
 
-    /** Starts one listener, also if it does not start by itself. */
+    /** Starts a listener, even if its auto-startup is disabled. */
     public void start(String id) {
         NatsListenerContainer container = getContainer(id);
         container.start();
         ServerSync.await(List.of(container));
     }
 
-    /** Stops one listener: it takes no more messages, and its handlers may end. */
+    /** Stops a listener: it accepts no more messages, and running handlers are allowed to finish. */
     public void stop(String id) {
         getContainer(id).stop();
     }
@@ -201,7 +201,8 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
         stopAll(callback);
     }
 
-    // Side by side: the slowest handler decides how long it takes, not their sum. The last to stop calls back.
+    // Stops the containers in parallel, so that shutdown takes only as long as the slowest handler. The last one to
+    // stop runs the callback.
     private void stopAll(Runnable callback) {
         Map<String, NatsListenerContainer> toStop = new LinkedHashMap<>();
         lock.lock();

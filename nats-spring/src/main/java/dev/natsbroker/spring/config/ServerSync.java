@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits until the servers know the subscriptions of listeners, one round trip for each connection: what others publish after the
- * start of an application reaches its listeners.
+ * Waits until the servers have processed the listeners' subscriptions, with one round trip per connection, so that messages published after
+ * application startup reach the listeners.
  */
 final class ServerSync {
     private static final Logger log = LoggerFactory.getLogger(ServerSync.class);
@@ -22,7 +22,7 @@ final class ServerSync {
 
     private ServerSync() {}
 
-    /** Waits a short time at most, and not at all for servers that are away. */
+    /** Waits only briefly, and not at all for unavailable servers. */
     static void await(Collection<NatsListenerContainer> containers) {
         Set<Connection> connections = new LinkedHashSet<>();
         for (NatsListenerContainer container : containers) {

@@ -1,4 +1,4 @@
-/** From what an annotation or an application says of a listener to its container: endpoints, their registry, defaults. */
+/** Listener configuration: endpoints, the endpoint registry, and the container factory with its defaults. */
 @NullMarked
 package dev.natsbroker.spring.config;
 

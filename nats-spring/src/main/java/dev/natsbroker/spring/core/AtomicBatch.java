@@ -4,23 +4,23 @@ import io.nats.client.api.PublishAck;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Messages that a stream stores together or not at all (ADR-50). They are kept here until the commit. Not thread-safe. */
+/** A batch of messages that a stream stores atomically (ADR-50). Messages are buffered locally until the commit. Not thread-safe. */
 public interface AtomicBatch {
     /** Adds a message. */
     AtomicBatch add(String subject, @Nullable Object payload);
 
-    /** Adds a message with more than a payload; its own {@code publish} must not be called. */
+    /** Adds a message with headers or options; do not call {@code publish} on its spec. */
     AtomicBatch add(String subject, Consumer<StreamMessageSpec> message);
 
-    /** How many messages there are. */
+    /** Returns the number of messages in the batch. */
     int size();
 
     /**
      * Sends all messages and waits until the server has stored them.
      *
-     * @return the confirmation, with the sequence of the last message and the size of the batch
-     * @throws JetStreamException if the stream refuses one of them: then none is stored
-     * @throws IllegalStateException if there is no message, or the batch was committed before
+     * @return the publish acknowledgment, with the sequence of the last message and the size of the batch
+     * @throws JetStreamException if the stream rejects a message, in which case none is stored
+     * @throws IllegalStateException if the batch is empty or already committed
      */
     PublishAck commit();
 }

@@ -4,12 +4,12 @@ import io.nats.client.Connection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something to do with the client library itself.
+ * Callback for working directly with the client library's connection.
  *
- * @param <T> what it results in
+ * @param <T> the result type
  */
 @FunctionalInterface
 public interface ConnectionCallback<T extends @Nullable Object> {
-    /** Does it. The connection must not be closed. */
+    /** Performs the operation. Must not close the connection. */
     T doWith(Connection connection) throws Exception;
 }

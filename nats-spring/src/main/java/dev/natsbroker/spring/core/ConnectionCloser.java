@@ -9,14 +9,14 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Closes connections after what is on their way has come to its end. Its calls block. Thread-safe. */
+/** Drains and closes connections. Calls block. Thread-safe. */
 final class ConnectionCloser {
     private static final Logger log = LoggerFactory.getLogger(DefaultNatsConnectionFactory.class);
 
     private final String name;
     private final Duration drainTimeout;
 
-    /** {@code drainTimeout} is the longest wait; zero for none. */
+    /** {@code drainTimeout} is the maximum time to wait; zero to not wait. */
     ConnectionCloser(String name, Duration drainTimeout) {
         this.name = name;
         this.drainTimeout = drainTimeout;
@@ -38,8 +38,8 @@ final class ConnectionCloser {
     }
 
     /**
-     * What was published while the server was away waits in the client library, and ends with the connection. Asked before it is
-     * closed, the library would not answer until it has connected again.
+     * Messages published while disconnected are buffered in the client library and lost on close. They are counted after the close, because
+     * before it the library would block until it has reconnected.
      */
     private void warnOfUnsent(Connection closed, Status before) {
         long messages = closed.outgoingPendingMessageCount();

@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs what the client library reports, and keeps the last exception: {@code Nats.connect} tells by its own exception only that
- * it failed, and the reason here. An error listener of the application's options gets them instead of the log.
- * Thread-safe.
+ * Logs the errors that the client library reports and retains the last exception: the exception of {@code Nats.connect} only says that
+ * connecting failed, while the cause is reported here. If the application's options have an error listener, it receives the errors instead of
+ * the log. Thread-safe.
  */
 final class ConnectionErrors implements ErrorListener {
     private static final Logger log = LoggerFactory.getLogger(DefaultNatsConnectionFactory.class);
@@ -27,7 +27,7 @@ final class ConnectionErrors implements ErrorListener {
     private final LongConsumer onSlowConsumer;
     private volatile @Nullable Exception lastException;
     private volatile boolean established;
-    /** Number of the outage by the connections that were made before, and why attempts to end it have failed. */
+    /** The current outage, identified by the number of earlier connects, and the reasons why its reconnect attempts failed. */
     private volatile long outage;
 
     private final Set<String> reasons = ConcurrentHashMap.newKeySet();
@@ -38,7 +38,7 @@ final class ConnectionErrors implements ErrorListener {
         this.onSlowConsumer = onSlowConsumer;
     }
 
-    /** From now on exceptions are news: those of an attempt to connect are part of its own failure. */
+    /** Starts reporting exceptions; earlier ones are reported as part of the failed connection attempt. */
     void connectionEstablished() {
         established = true;
     }
@@ -69,7 +69,7 @@ final class ConnectionErrors implements ErrorListener {
         }
     }
 
-    /** Attempts to reconnect fail for the same reasons again and again: each is news once in an outage. */
+    /** Reconnect attempts fail repeatedly for the same reasons, so each reason is reported once per outage. */
     private boolean isNews(Connection connection, Exception exception) {
         if (connection.getStatus() == Connection.Status.CONNECTED) {
             return true;

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;
 
-/** Tells the log and the application what happens to the connections of a factory. Thread-safe once the publisher is set. */
+/** Logs the connection events of a factory and publishes them to the application. Thread-safe once the publisher is set. */
 final class ConnectionEvents implements ConnectionListener {
     private static final Logger log = LoggerFactory.getLogger(DefaultNatsConnectionFactory.class);
 
@@ -19,7 +19,7 @@ final class ConnectionEvents implements ConnectionListener {
     private final Consumer<Connection> onClosed;
     private ApplicationEventPublisher publisher = event -> {};
 
-    /** {@code onClosed} learns of a closed connection before the application does. */
+    /** {@code onClosed} is notified of a closed connection before the application does. */
     ConnectionEvents(NatsConnectionFactory factory, Consumer<Connection> onClosed) {
         this.factory = factory;
         this.onClosed = onClosed;

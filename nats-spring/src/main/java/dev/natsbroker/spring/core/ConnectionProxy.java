@@ -9,8 +9,8 @@ import java.lang.reflect.Proxy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Connection} that can be injected before there is a connection: each call goes to that of its factory, and waits for
- * it if need be. Only its status can be asked, and only closing be done, without waiting. Thread-safe.
+ * A {@link Connection} proxy that can be injected before the connection exists. Each call is delegated to the factory's connection, waiting
+ * for it if necessary; only querying the status and closing do not wait. Thread-safe.
  */
 public final class ConnectionProxy implements InvocationHandler {
     private final NatsConnectionFactory factory;
@@ -19,7 +19,7 @@ public final class ConnectionProxy implements InvocationHandler {
         this.factory = factory;
     }
 
-    /** The proxy. Closing it closes the factory's connection under everybody who uses it; the factory may make another. */
+    /** Creates the proxy. Closing it closes the factory's shared connection for all users; the factory may then create a new one. */
     public static Connection of(NatsConnectionFactory factory) {
         return (Connection) Proxy.newProxyInstance(
                 Connection.class.getClassLoader(), new Class<?>[] {Connection.class}, new ConnectionProxy(factory));

@@ -3,23 +3,23 @@ package dev.natsbroker.spring.core;
 import java.time.Duration;
 
 /**
- * How {@link DefaultNatsConnectionFactory} begins and ends a connection.
+ * Startup and shutdown settings of a {@link DefaultNatsConnectionFactory}.
  *
- * @param startup what the start of the application does
- * @param waitTimeout how long the start ({@link StartupMode#WAIT}) and callers wait for a connection that is not there yet
- * @param retryDelay pause between two attempts to connect for the first time
- * @param drainTimeout how long the stop waits for messages on their way in and out before it closes the connection
+ * @param startup how to connect at application startup
+ * @param waitTimeout how long startup ({@link StartupMode#WAIT}) and callers wait for the connection to be established
+ * @param retryDelay delay between attempts to establish the initial connection
+ * @param drainTimeout how long shutdown waits for in-flight messages before it closes the connection
  */
 public record ConnectionSettings(
         StartupMode startup, Duration waitTimeout, Duration retryDelay, Duration drainTimeout) {
-    /** In the background, 10 s, 2 s, 10 s. */
+    /** The defaults: background startup, 10 s wait timeout, 2 s retry delay and 10 s drain timeout. */
     public static final ConnectionSettings DEFAULTS = new ConnectionSettings(
             StartupMode.BACKGROUND, Duration.ofSeconds(10), Duration.ofSeconds(2), Duration.ofSeconds(10));
 
     /**
-     * Checks the values.
+     * Validates the values.
      *
-     * @throws IllegalArgumentException if a time is negative, or the pause is not positive
+     * @throws IllegalArgumentException if a duration is negative, or the retry delay is not positive
      */
     public ConnectionSettings {
         requireNotNegative("waitTimeout", waitTimeout);

@@ -2,11 +2,11 @@ package dev.natsbroker.spring.core;
 
 import org.jspecify.annotations.Nullable;
 
-/** There is no connection because the application is being stopped, or has been. */
+/** Thrown when no connection is available because the application is stopping or has stopped. */
 public class ConnectionStoppedException extends NatsConnectionException {
     private static final long serialVersionUID = 1L;
 
-    /** An exception with a message and what it comes from. */
+    /** Creates an exception with the given message and cause. */
     public ConnectionStoppedException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a connection for the first time, in a thread of its own, trying again until it succeeds or is cancelled. Once there is a
- * connection, the client library itself looks after it.
+ * Establishes the initial connection on a dedicated thread, retrying until it succeeds or is canceled. After that, the client library handles
+ * reconnects.
  */
 final class Connector {
     private static final Logger log = LoggerFactory.getLogger(DefaultNatsConnectionFactory.class);
@@ -52,7 +52,7 @@ final class Connector {
         return lastFailure;
     }
 
-    /** Keeps the JVM alive, as the connection will: an application that does nothing but listen waits for its server. */
+    /** Keeps the JVM alive, as the connection will later, so that an application with only listeners waits for its server. */
     void startInBackground() {
         Thread thread = new Thread(this::connectUntilCancelled, "nats-connect-" + name);
         thread.setDaemon(false);
@@ -64,7 +64,7 @@ final class Connector {
         attempted.await(limit.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** One attempt on the calling thread. */
+    /** Makes one attempt on the calling thread. */
     void connectOnce() {
         try {
             connectAndComplete();
@@ -74,7 +74,7 @@ final class Connector {
         }
     }
 
-    /** Gives up; a connection that is being made is closed at once. */
+    /** Cancels connecting; a connection that is being established is closed immediately. */
     void cancel() {
         cancelled.countDown();
         attempted.countDown();
@@ -109,7 +109,7 @@ final class Connector {
         }
     }
 
-    /** The same reason is logged once, however often the attempt fails with it. */
+    /** Repeated failures with the same cause are logged only once. */
     private void report(NatsConnectionException failure) {
         NatsConnectionException before = lastFailure;
         lastFailure = failure;
@@ -119,7 +119,7 @@ final class Connector {
         }
     }
 
-    /** Whatever fails may succeed later: what the options are made of, such as a file, is not there at each moment. */
+    /** Any failure may be transient: a resource that the options depend on, such as a file, may be temporarily missing. */
     private Connection connect() {
         try {
             return connect(options.get());
@@ -156,7 +156,7 @@ final class Connector {
     private static Options withErrorListener(Options options, ErrorListener errors) {
         Options.Builder copy = new Options.Builder(options).errorListener(errors);
         if (!options.isTraceConnection()) {
-            // The library (2.26.3) takes the logger that traces nothing, once copied, for a wish to trace.
+            // The library (2.26.3) mistakes a copied no-op trace logger for a request to enable tracing.
             copy.timeTraceLogger(null);
         }
         return copy.build();

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection of a factory, there or being made: one at a time, made on first use, and made again when the client library gave
- * it up although it may reconnect for ever. Between {@link #stop} and {@link #open} there is none. Thread-safe; nothing waits.
+ * Holds the single connection of a factory, established or pending. It is created on first use, and replaced if the client library closes it
+ * despite unlimited reconnects. There is no connection between {@link #stop} and {@link #open}. Thread-safe and non-blocking.
  */
 final class CurrentConnection {
     private static final Logger log = LoggerFactory.getLogger(DefaultNatsConnectionFactory.class);
@@ -29,16 +29,16 @@ final class CurrentConnection {
 
     // guarded by lock
     private @Nullable Connector connector;
-    /** What the connector makes; fails at a stop. */
+    /** The connector's result; fails on stop. */
     private @Nullable CompletableFuture<Connection> connected;
-    /** The same for those who do not block; outlasts a stop and completes after the next start. */
+    /** The connection for asynchronous callers; survives a stop and completes after the next start. */
     private CompletableFuture<Connection> awaited = new CompletableFuture<>();
 
     private boolean stopped;
 
     private volatile @Nullable Connection connection;
 
-    /** {@code onConnection} is called for each new connection before anybody gets it. */
+    /** {@code onConnection} is called for each new connection before it is handed to any caller. */
     CurrentConnection(
             String name,
             Supplier<Options> options,
@@ -52,7 +52,7 @@ final class CurrentConnection {
         this.onConnection = onConnection;
     }
 
-    /** The connection if it is there, whatever its status. */
+    /** The connection if it exists, regardless of its status. */
     @Nullable
     Connection present() {
         return connection;
@@ -75,7 +75,7 @@ final class CurrentConnection {
         }
     }
 
-    /** The same for those who wait also for the next start. */
+    /** Like {@link #connecting}, but if stopped, completes after the next start. */
     CompletableFuture<Connection> whenConnected() {
         lock.lock();
         try {
@@ -88,7 +88,7 @@ final class CurrentConnection {
         }
     }
 
-    /** Needs the lock. */
+    /** The caller must hold the lock. */
     private CompletableFuture<Connection> beginToConnect() {
         if (connected == null || isGivenUp(connection)) {
             prepare().startInBackground();
@@ -96,7 +96,7 @@ final class CurrentConnection {
         return Objects.requireNonNull(connected);
     }
 
-    /** Whether none is there or being made. */
+    /** Whether no connection exists or is pending. */
     boolean isUnused() {
         lock.lock();
         try {
@@ -106,7 +106,7 @@ final class CurrentConnection {
         }
     }
 
-    /** What is to make the first connection; null if that has begun. */
+    /** Returns the connector for the first connection; null if connecting has already started. */
     @Nullable
     Connector prepareFirst() {
         lock.lock();
@@ -117,7 +117,7 @@ final class CurrentConnection {
         }
     }
 
-    /** What makes the connection, or has made it; null if nobody has begun. */
+    /** The connector of the pending or established connection; null if connecting has not started. */
     @Nullable
     Connector connector() {
         lock.lock();
@@ -129,8 +129,8 @@ final class CurrentConnection {
     }
 
     /**
-     * The client library closes a connection when the server has refused its credentials twice, whatever it was told about
-     * reconnecting; and when the attempts that it was allowed are over, which is wanted.
+     * The client library closes a connection after the server has rejected its credentials twice, regardless of the reconnect options. It also
+     * closes it when the configured reconnect attempts are exhausted, which is intended.
      */
     private static boolean isGivenUp(@Nullable Connection present) {
         return present != null
@@ -138,7 +138,7 @@ final class CurrentConnection {
                 && present.getOptions().getMaxReconnect() < 0;
     }
 
-    /** A connection was closed: makes another if the client library gave it up. */
+    /** Handles a closed connection: creates a new one if the client library abandoned it. */
     void renew(Connection closed) {
         lock.lock();
         try {
@@ -156,7 +156,7 @@ final class CurrentConnection {
         }
     }
 
-    /** Needs the lock. */
+    /** The caller must hold the lock. */
     private Connector prepare() {
         connection = null;
         renewAwaited();
@@ -166,15 +166,15 @@ final class CurrentConnection {
         connected.whenComplete((made, failure) -> {
             tellAwaiting(newConnector, made, failure);
             if (made != null) {
-                // Last: a listener of this event may use what those begin who waited, such as the application's own
-                // subscriptions.
+                // Published last: an event listener may rely on what the waiting callers set up, such as the
+                // application's own subscriptions.
                 events.connected(made);
             }
         });
         return newConnector;
     }
 
-    /** Needs the lock. */
+    /** The caller must hold the lock. */
     private void renewAwaited() {
         if (awaited.isDone()) {
             awaited = new CompletableFuture<>();
@@ -185,7 +185,7 @@ final class CurrentConnection {
         lock.lock();
         try {
             if (connector != by) {
-                // stopped just when the connection was there
+                // stopped just as the connection was established
                 Connector.closeQuietly(newConnection);
                 throw closed();
             }
@@ -216,7 +216,7 @@ final class CurrentConnection {
         }
     }
 
-    /** From now on connections may be made. */
+    /** Allows connections to be created. */
     void open() {
         lock.lock();
         try {
@@ -226,7 +226,7 @@ final class CurrentConnection {
         }
     }
 
-    /** From now on none is made; the one that is there stays until {@link #forget}. */
+    /** Prevents new connections; an existing one is retained until {@link #forget}. */
     void stop() {
         Connector given;
         lock.lock();
@@ -244,12 +244,12 @@ final class CurrentConnection {
         }
     }
 
-    /** The connection that was there at the stop is closed. */
+    /** Discards the connection that existed at the stop, which is now closed. */
     void forget() {
         connection = null;
     }
 
-    /** Nobody will start it again. */
+    /** Called when the factory will never be started again. */
     void giveUp() {
         CompletableFuture<Connection> awaiting;
         lock.lock();

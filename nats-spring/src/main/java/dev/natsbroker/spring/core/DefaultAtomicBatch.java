@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a batch: the first message waits for the stream's empty answer, so that a stream which takes no batches says so at once;
- * those between are only sent; the answer to the last one is that to all. Not thread-safe.
+ * Default {@link AtomicBatch}. The first message waits for the stream's empty reply, so that a stream without batch support fails fast.
+ * Intermediate messages are sent without waiting, and the reply to the last message acknowledges the whole batch. Not thread-safe.
  */
 final class DefaultAtomicBatch implements AtomicBatch, DefaultStreamMessageSpec.Sender {
     private final NatsConnectionFactory connectionFactory;

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 
-/** Collects a message and sends it. Not thread-safe. */
+/** Builds and sends a message. Not thread-safe. */
 final class DefaultMessageSpec implements MessageSpec {
     private final NatsConnectionFactory connectionFactory;
     private final PayloadConverters converters;

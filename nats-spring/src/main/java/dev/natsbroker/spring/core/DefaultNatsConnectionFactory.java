@@ -19,16 +19,16 @@ import org.springframework.context.ApplicationEventPublisherAware;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Makes the connection when the application starts, or before that on first use, and drains and closes it when the application
- * stops: after everything that uses it, since its phase is {@value #PHASE}. Can be started again after a stop: those who wait
- * for a connection then get the new one. When the client
- * library gives the connection up although it may reconnect for ever, another one is made.
+ * Default {@link NatsConnectionFactory}. Connects when the application starts, or earlier on first use, and drains and closes the connection
+ * when the application stops: after everything that uses it, since its phase is {@value #PHASE}. Can be restarted after a stop; callers that
+ * are waiting for a connection then get the new one. If the client library closes the connection despite unlimited reconnects, a new one is
+ * created.
  *
  * <p>Publishes {@link NatsConnectionEvent} and {@link NatsSlowConsumerEvent}. Thread-safe.
  */
 public final class DefaultNatsConnectionFactory
         implements NatsConnectionFactory, SmartLifecycle, ApplicationEventPublisherAware, DisposableBean {
-    /** After an embedded broker, before everything that uses a connection. */
+    /** The lifecycle phase: after an embedded broker, before everything that uses a connection. */
     public static final int PHASE = Integer.MIN_VALUE / 2 + 1000;
 
     private static final Duration FIRST_ATTEMPT_MAX = Duration.ofSeconds(1);
@@ -44,10 +44,9 @@ public final class DefaultNatsConnectionFactory
     private volatile boolean draining;
 
     /**
-     * A factory for one connection.
+     * Creates a factory for one connection.
      *
-     * @param options options of the client library, asked for at each attempt to connect; their error listener, if it is not the
-     *     library's own, gets all errors
+     * @param options supplies the client library's options for each connection attempt; a custom error listener in them receives all errors
      */
     public DefaultNatsConnectionFactory(String name, Supplier<Options> options, ConnectionSettings settings) {
         this.name = name;
@@ -152,8 +151,8 @@ public final class DefaultNatsConnectionFactory
         }
     }
 
-    // A server that is there takes the connection in a moment. Listeners, which start after this, then receive what the
-    // application itself publishes as soon as it is up, and a test after it.
+    // A running server accepts the connection almost instantly. Listeners start after this, so they receive what the
+    // application, or a test, publishes right after startup.
     private void awaitFirstAttempt() {
         Connector connector = current.connector();
         try {
@@ -174,7 +173,7 @@ public final class DefaultNatsConnectionFactory
         }
     }
 
-    /** What is being handled while the connection drains can still use it; nothing makes a new one. */
+    /** Handlers can still use the connection while it drains, but no new connection is created. */
     @Override
     public void stop() {
         running = false;

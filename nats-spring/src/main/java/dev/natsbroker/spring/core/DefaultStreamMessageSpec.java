@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Collects a message and has it sent. Not thread-safe. */
+/** Builds a message and passes it to a sender. Not thread-safe. */
 final class DefaultStreamMessageSpec implements StreamMessageSpec {
     private final Sender sender;
     private final PayloadConverters converters;
@@ -31,7 +31,7 @@ final class DefaultStreamMessageSpec implements StreamMessageSpec {
     private Duration timeout;
     private @Nullable Object payload;
 
-    /** What sends the message in the end. */
+    /** Sends the completed message. */
     interface Sender {
         PublishAck send(DefaultStreamMessageSpec message);
 

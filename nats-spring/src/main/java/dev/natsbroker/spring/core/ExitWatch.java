@@ -1,8 +1,8 @@
 package dev.natsbroker.spring.core;
 
 /**
- * Ends a wait when the JVM is asked to exit. Spring closes a context only after its start, so a start that waits for a server would
- * hold up a SIGTERM for all of its timeout.
+ * Cancels a wait when the JVM shuts down. Spring closes a context only after it has started, so a startup that waits for a server would delay
+ * a SIGTERM for its entire timeout.
  */
 final class ExitWatch {
     private ExitWatch() {}
@@ -26,7 +26,7 @@ final class ExitWatch {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException alreadyExiting) {
-            // The hooks have started, and nothing is left to remove.
+            // Shutdown is already in progress, so there is no hook to remove.
         }
     }
 }

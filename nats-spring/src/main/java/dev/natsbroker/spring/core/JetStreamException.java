@@ -3,13 +3,13 @@ package dev.natsbroker.spring.core;
 import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
-/** JetStream refused a request, or is not there. */
+/** Thrown when JetStream rejects a request or is unavailable. */
 public class JetStreamException extends NatsException {
     private static final long serialVersionUID = 1L;
 
     private final int errorCode;
 
-    /** A refusal with the server's {@code err_code}, 0 if there is none. */
+    /** Creates an exception with the server's {@code err_code}, 0 if there is none. */
     public JetStreamException(String message, int errorCode, @Nullable Throwable cause) {
         super(message, cause);
         this.errorCode = errorCode;

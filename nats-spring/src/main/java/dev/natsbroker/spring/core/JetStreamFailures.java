@@ -5,7 +5,7 @@ import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import java.io.IOException;
 
-/** Says what a refused or unanswered request of the JetStream API means. */
+/** Translates rejected and unanswered JetStream API requests into exceptions. */
 public final class JetStreamFailures {
     /** {@code err_code} of a stream that does not exist. */
     public static final int STREAM_NOT_FOUND = 10059;
@@ -17,14 +17,14 @@ public final class JetStreamFailures {
     private static final int NOT_ENABLED = 10076;
     private static final int CLUSTER_NOT_AVAILABLE = 10008;
 
-    /** This and the next are statuses, not {@code err_code}s. */
+    /** This constant and the next are status codes, not {@code err_code}s. */
     private static final int UNAVAILABLE = 503;
 
     private static final int TOO_MANY_REQUESTS = 429;
 
     private JetStreamFailures() {}
 
-    /** The server refused {@code what}, the beginning of a sentence. */
+    /** Creates the exception for a rejected request; {@code what} starts its message. */
     public static JetStreamException refused(String what, JetStreamApiException e) {
         int code = e.getApiErrorCode();
         if (code == NOT_ENABLED_FOR_ACCOUNT || code == NOT_ENABLED) {
@@ -35,7 +35,7 @@ public final class JetStreamFailures {
                 what + " was refused: " + e.getErrorDescription() + " (err_code " + code + ")", code, e);
     }
 
-    /** Nobody answered {@code what}, the beginning of a sentence. */
+    /** Creates the exception for a request without a response; {@code what} starts its message. */
     public static NatsException unanswered(String what, Connection connection, IOException e) {
         if (hasNoJetStream(connection)) {
             return notEnabled(what, e);
@@ -44,7 +44,7 @@ public final class JetStreamFailures {
                 what + " got no answer: " + e.getMessage() + "; the connection is " + connection.getStatus(), e);
     }
 
-    /** Whether the same request may succeed later: there was no connection, no answer or no leader, or the stream was overloaded or full. */
+    /** Whether the same request may succeed later: there was no connection, no response or no leader, or the stream was overloaded or full. */
     public static boolean isTemporary(NatsException failure) {
         if (failure instanceof JetStreamException refused
                 && failure.getCause() instanceof JetStreamApiException refusal) {

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publish to streams and fetch from consumers: the server confirms each message that it has stored.
+ * Operations for publishing to streams and fetching from consumers. The server acknowledges each message that it has stored.
  *
  * <pre>{@code
  * jetStream.publish("orders.created", order);
@@ -16,39 +16,39 @@ import org.jspecify.annotations.Nullable;
  * jetStream.atomicBatch().add("orders.a", first).add("orders.b", second).commit();
  * }</pre>
  *
- * <p>Payloads are as for {@link NatsOperations}. Methods throw {@link JetStreamException} when the server refuses or no stream
- * takes the subject, {@link NatsTimeoutException} when it does not answer in time (whether it has stored the message is not known
- * then: publish again with the same message id), and {@link NatsConnectionException} when there is no connection. Asynchronous
- * ones complete their futures with these. Implementations are thread-safe.
+ * <p>Payloads are as for {@link NatsOperations}. Methods throw {@link JetStreamException} when the server rejects a request or no stream
+ * captures the subject, {@link NatsTimeoutException} on a timeout (the message may or may not have been stored:
+ * publish again with the same message id), and {@link NatsConnectionException} when there is no connection. Asynchronous
+ * methods complete their futures with these exceptions. Implementations are thread-safe.
  */
 public interface JetStreamOperations {
     /** Publishes, and waits until the server has stored the message. */
     PublishAck publish(String subject, @Nullable Object payload);
 
-    /** Publishes without waiting. */
+    /** Publishes asynchronously. */
     CompletableFuture<PublishAck> publishAsync(String subject, @Nullable Object payload);
 
-    /** A message with more than a payload; subject and variables as for {@link NatsOperations#to}. */
+    /** Starts building a message with headers or options; subject and variables are as for {@link NatsOperations#to}. */
     StreamMessageSpec to(String subject, Object... variables);
 
-    /** A batch of messages that the stream stores together or not at all; needs {@code allow_atomic} in the stream. */
+    /** Starts a batch of messages that the stream stores atomically; requires {@code allow_atomic} on the stream. */
     AtomicBatch atomicBatch();
 
     /**
-     * Fetches up to {@code maxMessages} messages that wait at a pull consumer.
+     * Fetches up to {@code maxMessages} messages from a pull consumer.
      *
-     * @param maxWait how long to wait for messages, 1 s or more; returns earlier when there are as many as wanted; 0 takes only
-     *     those that are there already
-     * @return the messages, which are to be acknowledged one by one
+     * @param maxWait how long to wait for messages, 1 s or more; returns earlier once {@code maxMessages} have arrived; 0 fetches only those
+     *     that are already available
+     * @return the messages, each of which must be acknowledged
      * @throws JetStreamException if there is no such stream or consumer
      */
     <T> List<ReceivedMessage<T>> fetch(
             String stream, String consumer, int maxMessages, Duration maxWait, Class<T> type);
 
     /**
-     * Does something with the client library itself, such as {@code connection.jetStreamManagement()}.
+     * Executes a callback with direct access to the client library, e.g. to use {@code connection.jetStreamManagement()}.
      *
-     * @throws JetStreamException if the server refuses it
+     * @throws JetStreamException if the server rejects a request
      */
     <T extends @Nullable Object> T execute(ConnectionCallback<T> action);
 }

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** {@link JetStreamOperations} on one connection. Thread-safe. */
+/** Template that implements {@link JetStreamOperations} on one connection. Thread-safe. */
 public class JetStreamTemplate implements JetStreamOperations {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -32,12 +32,12 @@ public class JetStreamTemplate implements JetStreamOperations {
     private final Executor continuations;
     private final DefaultStreamMessageSpec.Sender sender = new ObservedSender();
 
-    /** A template that waits 5 s for the server's confirmations, and which nobody observes. */
+    /** Creates a template with a 5 s timeout for publish acknowledgments and no observations. */
     public JetStreamTemplate(NatsConnectionFactory connectionFactory, PayloadConverters converters) {
         this(connectionFactory, converters, DEFAULT_TIMEOUT, SendObservations.NONE);
     }
 
-    /** A template that waits for {@code timeout} for the server's confirmations. */
+    /** Creates a template with the given {@code timeout} for publish acknowledgments. */
     public JetStreamTemplate(
             NatsConnectionFactory connectionFactory,
             PayloadConverters converters,
@@ -46,7 +46,7 @@ public class JetStreamTemplate implements JetStreamOperations {
         this(connectionFactory, converters, timeout, observations, new ReplyThreads());
     }
 
-    /** The same; {@code continuations} runs what follows on a confirmation, which may block. */
+    /** Creates a template that runs the dependent actions of its futures, which may block, on {@code continuations}. */
     public JetStreamTemplate(
             NatsConnectionFactory connectionFactory,
             PayloadConverters converters,
@@ -101,7 +101,7 @@ public class JetStreamTemplate implements JetStreamOperations {
         });
     }
 
-    /** The client library takes no time of less than a second. */
+    /** The client library rejects durations of less than a second. */
     private static FetchConsumeOptions fetchOptions(int maxMessages, Duration maxWait) {
         FetchConsumeOptions.Builder options = FetchConsumeOptions.builder().maxMessages(maxMessages);
         if (maxWait.isZero()) {
@@ -130,7 +130,7 @@ public class JetStreamTemplate implements JetStreamOperations {
         }
     }
 
-    /** Sends one message, inside an observation if anybody observes. */
+    /** Sends one message, within an observation if observations are enabled. */
     private final class ObservedSender implements DefaultStreamMessageSpec.Sender {
         @Override
         public PublishAck send(DefaultStreamMessageSpec spec) {

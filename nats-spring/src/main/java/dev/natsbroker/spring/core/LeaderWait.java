@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import org.springframework.util.StringUtils;
 
 /**
- * How long one call is tried again while its stream has no leader. Such a stream answers as little as one that does not exist, so only a call to a
- * cluster, where an election may be under way, uses all of its time. For this library's own packages; used by one thread at a time.
+ * Limits the retries of one call while its stream has no leader. A leaderless stream is indistinguishable from a missing one, so a call uses
+ * its full timeout only against a cluster, where an election may be in progress. For internal use; used by one thread at a time.
  */
 public final class LeaderWait {
     /** ADR-22. */
@@ -19,7 +19,11 @@ public final class LeaderWait {
     private final long deadline;
     private int retriesLeft;
 
-    /** @param retries how often the call is repeated even if the server belongs to no cluster */
+    /**
+     * Starts the wait for one call.
+     *
+     * @param retries number of retries even if the server is not clustered
+     */
     public LeaderWait(Connection connection, Duration timeout, int retries) {
         this.connection = connection;
         this.deadline = System.nanoTime() + timeout.toNanos();
@@ -30,7 +34,7 @@ public final class LeaderWait {
         return Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
     }
 
-    /** Counts a failed attempt; returns whether there is to be another one. */
+    /** Counts a failed attempt; returns whether to retry. */
     boolean takeRetry() {
         if (JetStreamFailures.hasNoJetStream(connection)) {
             return false;
@@ -39,12 +43,13 @@ public final class LeaderWait {
             retriesLeft--;
             return timeLeft().compareTo(PAUSE) > 0;
         }
-        // The last attempt needs time for its answer: a time-out would leave open what is known not to be stored.
+        // The last attempt needs time for its response: a timeout would turn a definite "not stored" into an unknown
+        // outcome.
         return StringUtils.hasLength(connection.getServerInfo().getCluster())
                 && timeLeft().compareTo(PAUSE.multipliedBy(2)) > 0;
     }
 
-    /** Waits for the next attempt; returns false if there is to be none, or the thread was interrupted. */
+    /** Waits for the next attempt; returns false if no retry is left, or the thread was interrupted. */
     public boolean awaitRetry() {
         if (!takeRetry()) {
             return false;

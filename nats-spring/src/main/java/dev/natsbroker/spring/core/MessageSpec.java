@@ -8,50 +8,50 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ParameterizedTypeReference;
 
-/** A message in the making: see {@link NatsOperations#to}. Not thread-safe. */
+/** Fluent builder for a message; see {@link NatsOperations#to}. Not thread-safe. */
 public interface MessageSpec {
-    /** Sets the payload; without, it is empty. */
+    /** Sets the payload; empty by default. */
     MessageSpec payload(@Nullable Object payload);
 
     /**
-     * Sets a header; all values of it that were set before are gone.
+     * Sets a header, replacing its previous values.
      *
-     * @throws IllegalArgumentException if NATS cannot carry it: values are ASCII without line breaks (ADR-4)
+     * @throws IllegalArgumentException if the header is not valid in NATS: values must be ASCII without line breaks (ADR-4)
      */
     MessageSpec header(String name, String... values);
 
-    /** Sets all these headers; null, as the client library has it, for none. */
+    /** Sets all given headers; null means none, as in the client library. */
     MessageSpec headers(@Nullable Headers headers);
 
-    /** Sets the subject that answers should go to; for {@link #publish} only, requests have one of their own. */
+    /** Sets the reply subject. Only for {@link #publish}; requests use their own inbox. */
     MessageSpec replyTo(String subject);
 
     /** Sets how long a request waits for its reply. */
     MessageSpec timeout(Duration timeout);
 
-    /** Publishes. */
+    /** Publishes the message. */
     void publish();
 
-    /** Requests, and gives the reply as the client library has it; error replies (ADR-32) are replies here. */
+    /** Sends a request and returns the raw reply; an error reply (ADR-32) is returned like any other. */
     Message request();
 
-    /** Requests; see {@link NatsOperations#request}. */
+    /** Sends a request; see {@link NatsOperations#request}. */
     <T> T request(Class<T> replyType);
 
-    /** Requests; see {@link NatsOperations#request}. */
+    /** Sends a request; see {@link NatsOperations#request}. */
     <T> T request(ParameterizedTypeReference<T> replyType);
 
-    /** Requests without waiting; see {@link NatsOperations#requestAsync}. */
+    /** Sends a request asynchronously; see {@link NatsOperations#requestAsync}. */
     <T> CompletableFuture<T> requestAsync(Class<T> replyType);
 
-    /** Requests without waiting; see {@link NatsOperations#requestAsync}. */
+    /** Sends a request asynchronously; see {@link NatsOperations#requestAsync}. */
     <T> CompletableFuture<T> requestAsync(ParameterizedTypeReference<T> replyType);
 
     /**
-     * Requests, and waits for many replies.
+     * Sends a request and collects multiple replies.
      *
-     * @return the replies in their order; none if nobody answered in time
-     * @throws NoRespondersException if nobody is subscribed
+     * @return the replies in order of arrival; empty if none arrived in time
+     * @throws NoRespondersException if the subject has no subscribers
      * @throws RemoteErrorException if one of the replies is an error
      */
     <T> List<T> requestMany(RequestMany limits, Class<T> replyType);

@@ -8,14 +8,14 @@ import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.aot.hint.TypeReference;
 
-/** What of the client library a native image would not find by itself. */
+/** Runtime hints for the parts of the client library that native image analysis cannot discover. */
 final class NatsClientRuntimeHints implements RuntimeHintsRegistrar {
     @Override
     public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
         hints.proxies().registerJdkProxy(Connection.class);
-        // ConnectionProxy calls whatever method it is asked for.
+        // ConnectionProxy may invoke any method reflectively.
         hints.reflection().registerType(Connection.class, MemberCategory.INVOKE_PUBLIC_METHODS);
-        // Made by its name, which is an option.
+        // Instantiated by class name, which is set in the options.
         hints.reflection()
                 .registerType(
                         TypeReference.of(Options.DEFAULT_DATA_PORT_TYPE), MemberCategory.INVOKE_DECLARED_CONSTRUCTORS);

@@ -4,11 +4,11 @@ import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.support.Secrets;
 import org.jspecify.annotations.Nullable;
 
-/** There is no connection to a server, or it was lost before the call was done. */
+/** Thrown when there is no connection to a server, or the connection was lost before the operation completed. */
 public class NatsConnectionException extends NatsException {
     private static final long serialVersionUID = 1L;
 
-    /** An exception with a message and what it comes from, without the users and passwords of URLs in them. */
+    /** Creates an exception with the given message and cause, removing URL credentials from both. */
     public NatsConnectionException(String message, @Nullable Throwable cause) {
         super(Secrets.hide(message), cause == null ? null : Secrets.hideIn(cause));
     }

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns one connection to NATS: makes it on first use, and closes it in the end. Everything in this library that talks to a
- * server takes one of these rather than a {@link Connection}, so that an application can start while the server is away.
+ * Manages one NATS connection: creates it on first use and closes it on shutdown. All components of this library take a factory rather than a
+ * {@link Connection}, so that an application can start while the server is unavailable.
  *
  * <p>Thread-safe.
  */
@@ -16,34 +16,33 @@ public interface NatsConnectionFactory {
     String getName();
 
     /**
-     * The connection; begins to connect if nobody has, and waits for it, at most for the configured time.
+     * Returns the connection, connecting if necessary and waiting up to the configured timeout.
      *
-     * @throws NatsConnectionException if there is no connection in time, or the factory was closed
+     * @throws NatsConnectionException if the timeout elapses, or the factory was closed
      */
     Connection getConnection();
 
     /**
-     * Completes with the connection as soon as it is there; begins to connect if nobody has. While the factory is stopped, that is
-     * when it has been started again. Completes with a {@link NatsConnectionException} only if connecting was given up.
-     * Callbacks may block.
+     * Returns a future that completes once the connection is established, connecting if necessary. If the factory is stopped, it completes
+     * after the restart. It fails with a {@link NatsConnectionException} only if connecting is abandoned. Callbacks may block.
      */
     CompletableFuture<Connection> whenConnected();
 
     /**
-     * Announces, while there is no connection yet, something that has to be done with it first, such as subscribing: who calls
-     * {@link #getConnection()} gets the connection when that is over. What is announced must be run as soon as there is a connection.
+     * Registers, before the connection exists, setup work that must run on it first, such as subscribing. Callers of {@link #getConnection()}
+     * wait until that work has finished. The returned preparation must be run as soon as the connection is established.
      */
     default Preparation prepare() {
         return Runnable::run;
     }
 
-    /** The connection if there already is one, whatever its status; null otherwise. Never connects and never waits. */
+    /** Returns the connection if it exists, regardless of its status; null otherwise. Never connects and never blocks. */
     @Nullable
     Connection getConnectionIfPresent();
 
     /**
-     * The status of the connection: {@code DISCONNECTED} only before there is one. Between two attempts to come back jnats says
-     * {@code DISCONNECTED}, too; this is {@code RECONNECTING} all the time.
+     * Returns the connection status, which is {@code DISCONNECTED} only before the first connection. While jnats also reports
+     * {@code DISCONNECTED} between reconnect attempts, this method reports {@code RECONNECTING} throughout.
      */
     default Status getStatus() {
         Connection connection = getConnectionIfPresent();
@@ -54,12 +53,12 @@ public interface NatsConnectionFactory {
         return status == Status.DISCONNECTED ? Status.RECONNECTING : status;
     }
 
-    /** Whether nobody has needed the connection so far, so that there is none and none is being made. */
+    /** Returns whether the connection has not been needed yet, so that it is neither established nor pending. */
     default boolean isUnused() {
         return false;
     }
 
-    /** Whether the connection is about to be closed and only lets what is on its way come to its end. */
+    /** Returns whether the connection is draining in-flight messages before it is closed. */
     default boolean isDraining() {
         return false;
     }

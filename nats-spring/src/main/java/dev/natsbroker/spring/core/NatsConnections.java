@@ -6,13 +6,13 @@ import java.util.Map;
 
 /** The connections of an application by their names. Immutable. */
 public final class NatsConnections {
-    /** Name of the connection that is used where none is named. */
+    /** Name of the default connection. */
     public static final String DEFAULT = "default";
 
     private final Map<String, NatsConnectionFactory> factories;
 
     /**
-     * The given connections.
+     * Creates an instance with the given connections.
      *
      * @throws IllegalArgumentException if two have the same name
      */
@@ -42,7 +42,7 @@ public final class NatsConnections {
         return factory;
     }
 
-    /** All connections, in no order. */
+    /** All connections, in no particular order. */
     public Collection<NatsConnectionFactory> getAll() {
         return factories.values();
     }

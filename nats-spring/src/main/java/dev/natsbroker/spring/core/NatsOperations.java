@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publish and request on core NATS: at most once, to whoever is subscribed at that moment.
+ * Publish and request operations on core NATS. Messages are delivered at most once, to the current subscribers.
  *
  * <pre>{@code
  * nats.publish("orders.created", order);
@@ -12,38 +12,38 @@ import org.jspecify.annotations.Nullable;
  * nats.to("orders.{customer}.created", customerId).payload(order).header("Priority", "high").publish();
  * }</pre>
  *
- * <p>A payload is any value that the converters know, or a Spring {@code Message} whose headers go along. Methods throw
+ * <p>A payload is any value that the converters support, or a Spring {@code Message} whose headers are sent too. Methods throw
  * {@link NatsConnectionException} if there is no connection in time or it was closed, {@link IllegalArgumentException} for a
  * subject or header that cannot be sent, {@code PayloadConversionException} for a value that cannot be written, and
- * {@code PayloadTooLargeException} for one that is larger than the server takes. Implementations are thread-safe.
+ * {@code PayloadTooLargeException} for one that exceeds the server's maximum payload. Implementations are thread-safe.
  */
 public interface NatsOperations {
-    /** Publishes. Returns as soon as the client library has the message; nobody confirms it. */
+    /** Publishes a message. Returns as soon as the client library has accepted it; there is no acknowledgment. */
     void publish(String subject, @Nullable Object payload);
 
     /**
-     * Publishes a request and waits for its reply, at most for the default time.
+     * Publishes a request and waits for its reply, up to the default timeout.
      *
-     * @throws NoRespondersException if nobody is subscribed
-     * @throws NatsTimeoutException if no reply comes in time
+     * @throws NoRespondersException if the subject has no subscribers
+     * @throws NatsTimeoutException if no reply arrives in time
      * @throws RemoteErrorException if the reply is an error (ADR-32)
      */
     <T> T request(String subject, @Nullable Object payload, Class<T> replyType);
 
-    /** The same without waiting: the future completes with the reply or with one of those exceptions. */
+    /** Sends a request asynchronously. The future completes with the reply, or with one of the exceptions of {@link #request}. */
     <T> CompletableFuture<T> requestAsync(String subject, @Nullable Object payload, Class<T> replyType);
 
     /**
-     * A message with more than a payload.
+     * Starts building a message with headers or options.
      *
-     * @param subject subject, in which each {@code {name}} stands for a token
-     * @param variables values for those tokens in their order
-     * @throws IllegalArgumentException if there are more or fewer values than {@code {name}}s, or a value is not one token
+     * @param subject subject, in which each {@code {name}} is a placeholder for one token
+     * @param variables values for the placeholders, in order
+     * @throws IllegalArgumentException if the number of values does not match the placeholders, or a value is not a single token
      */
     MessageSpec to(String subject, Object... variables);
 
     /**
-     * Does something with the client library itself.
+     * Executes a callback with direct access to the client library.
      *
      * @throws NatsException if the callback fails with a checked exception
      */

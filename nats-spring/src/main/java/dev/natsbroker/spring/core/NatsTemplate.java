@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** {@link NatsOperations} on one connection. Thread-safe. */
+/** Template that implements {@link NatsOperations} on one connection. Thread-safe. */
 public class NatsTemplate implements NatsOperations {
     private static final Duration DEFAULT_REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
@@ -19,12 +19,12 @@ public class NatsTemplate implements NatsOperations {
     private final SendObservations observations;
     private final Executor continuations;
 
-    /** A template whose requests wait for 5 s, and which nobody observes. */
+    /** Creates a template with a request timeout of 5 s and no observations. */
     public NatsTemplate(NatsConnectionFactory connectionFactory, PayloadConverters converters) {
         this(connectionFactory, converters, DEFAULT_REQUEST_TIMEOUT, SendObservations.NONE);
     }
 
-    /** A template whose requests wait for {@code requestTimeout}. */
+    /** Creates a template with the given {@code requestTimeout}. */
     public NatsTemplate(
             NatsConnectionFactory connectionFactory,
             PayloadConverters converters,
@@ -33,7 +33,7 @@ public class NatsTemplate implements NatsOperations {
         this(connectionFactory, converters, requestTimeout, observations, new ReplyThreads());
     }
 
-    /** The same; {@code continuations} runs what follows on a reply, which may block. */
+    /** Creates a template that runs the dependent actions of its futures, which may block, on {@code continuations}. */
     public NatsTemplate(
             NatsConnectionFactory connectionFactory,
             PayloadConverters converters,

@@ -3,11 +3,11 @@ package dev.natsbroker.spring.core;
 import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
-/** No answer came in time: whether the other side has done the work is not known. */
+/** Thrown when no response arrived in time. The request may or may not have been processed. */
 public class NatsTimeoutException extends NatsException {
     private static final long serialVersionUID = 1L;
 
-    /** An exception with a message and what it comes from. */
+    /** Creates an exception with the given message and cause. */
     public NatsTimeoutException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -3,11 +3,11 @@ package dev.natsbroker.spring.core;
 import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
-/** Nobody is subscribed to the subject of a request, as the server said at once (ADR-22). */
+/** Thrown when the server reports that the subject of a request has no subscribers (ADR-22). */
 public class NoRespondersException extends NatsException {
     private static final long serialVersionUID = 1L;
 
-    /** An exception with a message and what it comes from. */
+    /** Creates an exception with the given message and cause. */
     public NoRespondersException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -1,8 +1,11 @@
 package dev.natsbroker.spring.core;
 
-/** Something that is to be done with a connection before the application uses it; see {@link NatsConnectionFactory#prepare()}. */
+/** Setup work that must run on a connection before the application uses it; see {@link NatsConnectionFactory#prepare()}. */
 @FunctionalInterface
 public interface Preparation {
-    /** Does it, on this thread, which gets the connection all the time. Once it is over, well or not, others no longer wait for it. */
+    /**
+     * Runs the work on the current thread, which gets the connection without waiting. Other callers stop waiting once the work completes or
+     * fails.
+     */
     void run(Runnable work);
 }

@@ -7,8 +7,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Holds callers back from a new connection until declared streams and listeners are there: what an application publishes first would
- * otherwise overtake its own subscriptions. Thread-safe.
+ * Blocks callers of a new connection until the declared streams and listeners are set up. Otherwise the application's first messages could
+ * overtake its own subscriptions. Thread-safe.
  */
 final class Preparations {
     private static final ThreadLocal<Boolean> PREPARES = new ThreadLocal<>();
@@ -17,7 +17,7 @@ final class Preparations {
     private final Set<CountDownLatch> pending = ConcurrentHashMap.newKeySet();
     private volatile long deadline;
 
-    /** {@code limit} is the time from the connection on after which nobody waits any more. */
+    /** {@code limit} is the maximum time that callers are blocked, measured from when the connection is established. */
     Preparations(Duration limit) {
         this.limit = limit;
         this.deadline = System.nanoTime();
@@ -38,7 +38,7 @@ final class Preparations {
         };
     }
 
-    /** There is a connection: from now on the time counts. */
+    /** Starts the timeout; called when the connection is established. */
     void begin() {
         deadline = System.nanoTime() + limit.toNanos();
     }

@@ -9,8 +9,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message of a stream, to be acknowledged: the server delivers it again when that has not happened within the consumer's ack
- * wait. Thread-safe.
+ * A message fetched from a stream. The server redelivers it unless it is acknowledged within the consumer's ack wait. Thread-safe.
  *
  * @param <T> type of the payload
  */
@@ -26,9 +25,9 @@ public final class ReceivedMessage<T> {
     }
 
     /**
-     * The payload; it is converted at each call.
+     * The payload; it is converted on each call.
      *
-     * @throws dev.natsbroker.spring.support.converter.PayloadConversionException if it is not what the type needs
+     * @throws dev.natsbroker.spring.support.converter.PayloadConversionException if it cannot be converted to the target type
      */
     public T getPayload() {
         return converters.read(message, type);
@@ -55,20 +54,20 @@ public final class ReceivedMessage<T> {
         return message.metaData().deliveredCount();
     }
 
-    /** The message as the client library has it. */
+    /** The client library's original message. */
     public Message getMessage() {
         return message;
     }
 
-    /** The message is done. Nobody confirms this. */
+    /** Acknowledges the message without waiting for confirmation. */
     public void ack() {
         message.ack();
     }
 
     /**
-     * The message is done; waits until the server has recorded that.
+     * Acknowledges the message and waits for the server's confirmation.
      *
-     * @throws NatsTimeoutException if the server does not confirm in time: the message may be delivered again
+     * @throws NatsTimeoutException if the server does not confirm in time: the message may be redelivered
      */
     public void ackSync(Duration timeout) {
         try {
@@ -84,22 +83,22 @@ public final class ReceivedMessage<T> {
         }
     }
 
-    /** The message is not done: deliver it again at once. */
+    /** Negatively acknowledges the message, requesting immediate redelivery. */
     public void nak() {
         message.nak();
     }
 
-    /** The message is not done: deliver it again after {@code delay}. */
+    /** Negatively acknowledges the message, requesting redelivery after {@code delay}. */
     public void nak(Duration delay) {
         message.nakWithDelay(delay);
     }
 
-    /** The message will never be done: do not deliver it again. */
+    /** Terminates the message, so that it is not redelivered. */
     public void term() {
         message.term();
     }
 
-    /** Work goes on: the ack wait begins again. */
+    /** Signals that processing is in progress, which resets the ack wait timer. */
     public void inProgress() {
         message.inProgress();
     }

@@ -3,7 +3,7 @@ package dev.natsbroker.spring.core;
 import dev.natsbroker.spring.NatsException;
 
 /**
- * The other side of a request answered with an error: with the headers {@link NatsHeaders#SERVICE_ERROR} and
+ * Thrown when a responder replies with an error, indicated by the headers {@link NatsHeaders#SERVICE_ERROR} and
  * {@link NatsHeaders#SERVICE_ERROR_CODE} (ADR-32).
  */
 public class RemoteErrorException extends NatsException {
@@ -12,19 +12,19 @@ public class RemoteErrorException extends NatsException {
     private final int code;
     private final String description;
 
-    /** An error that came from {@code subject}. */
+    /** Creates an exception for an error reply from {@code subject}. */
     public RemoteErrorException(String subject, int code, String description) {
         super("Request to '" + subject + "' was answered with error " + code + ": " + description);
         this.code = code;
         this.description = description;
     }
 
-    /** The error's number, e.g. 400 or 500; chosen by the other side. */
+    /** The error code chosen by the responder, e.g. 400 or 500. */
     public int getCode() {
         return code;
     }
 
-    /** The error's text without the subject and the number. */
+    /** The error description, without the subject and the code. */
     public String getDescription() {
         return description;
     }

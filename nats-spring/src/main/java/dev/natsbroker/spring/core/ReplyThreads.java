@@ -13,11 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs what an application does with replies, so that the client library's one thread for them is free for the next. It may block.
+ * Runs the application's reply callbacks, which may block, so that the client library's single reply thread stays free.
  *
- * <p>A few threads are enough while they get on: a burst of replies does not make a thread for each. When tasks wait and none has been
- * begun for {@value #STALL_MILLIS} ms, all threads are taken to be blocked, perhaps by waiting for a task that waits here, and their
- * number is doubled. They end when nothing is left to do. Thread-safe.
+ * <p>A few threads suffice while they make progress: a burst of replies does not create a thread per reply. If tasks are queued and none has
+ * started for {@value #STALL_MILLIS} ms, all threads are assumed to be blocked, possibly on a task in this queue, and their number is doubled.
+ * Threads terminate when idle. Thread-safe.
  */
 public final class ReplyThreads implements Executor {
     private static final Logger log = LoggerFactory.getLogger(ReplyThreads.class);
@@ -33,7 +33,7 @@ public final class ReplyThreads implements Executor {
     private final AtomicInteger begun = new AtomicInteger();
     private final AtomicBoolean watched = new AtomicBoolean();
 
-    /** Has no threads until there is something to do. */
+    /** Creates an executor that starts its threads on demand. */
     public ReplyThreads() {}
 
     private Thread thread(Runnable work) {
@@ -50,7 +50,7 @@ public final class ReplyThreads implements Executor {
         }
     }
 
-    /** Whether there were fewer than {@code limit}. */
+    /** Adds a worker if there are fewer than {@code limit}; returns whether it did. */
     private boolean addWorker(int limit) {
         boolean added = takePlace(limit);
         if (added) {
@@ -77,7 +77,7 @@ public final class ReplyThreads implements Executor {
                 run(task);
             }
             workers.decrementAndGet();
-            // What came since the last look may have found all places taken.
+            // A task queued since the last check may have found all worker slots taken.
         } while (!waiting.isEmpty() && takePlace(USUAL));
     }
 

@@ -4,18 +4,18 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a request with many replies (ADR-47) has enough of them: at the first of these conditions.
+ * Termination conditions for a request with multiple replies (ADR-47). Collection ends as soon as one of them is met.
  *
- * @param timeout longest time in all
- * @param stall longest time after one reply until the next; null for no limit
- * @param maxReplies most replies
- * @param untilEmpty whether an empty reply ends them; it is not part of the result
+ * @param timeout maximum total time
+ * @param stall maximum time between two replies; null for no limit
+ * @param maxReplies maximum number of replies
+ * @param untilEmpty whether an empty reply ends the collection; it is not part of the result
  */
 public record RequestMany(Duration timeout, @Nullable Duration stall, int maxReplies, boolean untilEmpty) {
     /**
-     * Checks the values.
+     * Validates the values.
      *
-     * @throws IllegalArgumentException if a time or the number is not positive
+     * @throws IllegalArgumentException if a duration or the reply count is not positive
      */
     public RequestMany {
         requirePositive("timeout", timeout);
@@ -27,22 +27,22 @@ public record RequestMany(Duration timeout, @Nullable Duration stall, int maxRep
         }
     }
 
-    /** Everything that comes within {@code timeout}. */
+    /** Collects all replies that arrive within {@code timeout}. */
     public static RequestMany within(Duration timeout) {
         return new RequestMany(timeout, null, Integer.MAX_VALUE, false);
     }
 
-    /** The same, and no more than {@code newMaxReplies} replies. */
+    /** Returns a copy that stops after {@code newMaxReplies} replies. */
     public RequestMany atMost(int newMaxReplies) {
         return new RequestMany(timeout, stall, newMaxReplies, untilEmpty);
     }
 
-    /** The same, and until nothing has come for {@code newStall} after a reply. */
+    /** Returns a copy that stops when a reply is not followed by another within {@code newStall}. */
     public RequestMany untilQuietFor(Duration newStall) {
         return new RequestMany(timeout, newStall, maxReplies, untilEmpty);
     }
 
-    /** The same, and until an empty reply. */
+    /** Returns a copy that stops at an empty reply. */
     public RequestMany untilEmptyReply() {
         return new RequestMany(timeout, stall, maxReplies, true);
     }

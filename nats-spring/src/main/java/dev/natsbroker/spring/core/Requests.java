@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Requests, with this library's exceptions instead of the client library's ways to say that there is no reply. */
+/** Sends requests and translates the client library's various "no reply" signals into this library's exceptions. */
 final class Requests {
     private static final int NO_RESPONDERS = 503;
 
@@ -46,7 +46,7 @@ final class Requests {
         }
     }
 
-    /** The connection is closed or being drained, or was away for so long that its buffer is full. */
+    /** The connection is closed or draining, or has been disconnected for so long that its reconnect buffer is full. */
     private static NatsConnectionException notSent(Connection connection, String subject, IllegalStateException e) {
         return new NatsConnectionException(
                 "Message to '" + subject + "' was not sent: " + e.getMessage() + "; the connection is "
@@ -70,7 +70,7 @@ final class Requests {
         }
     }
 
-    /** What follows on the reply runs in {@code continuations}, not on the one thread of the client library that brings all replies. */
+    /** Dependent actions run on {@code continuations}, not on the client library's single reply thread. */
     static CompletableFuture<Message> requestAsync(
             Connection connection,
             String subject,
@@ -95,7 +95,7 @@ final class Requests {
                         continuations);
     }
 
-    /** The client library cancels a request that nobody could get, and gives its other cancellations a message. */
+    /** The client library cancels a request that has no responders without a message; its other cancellations have one. */
     private static NatsException failure(String subject, Duration timeout, Throwable cause) {
         boolean noResponders = cause instanceof JetStreamStatusException
                 || (cause instanceof CancellationException && hasNoMessage(cause));
@@ -114,7 +114,7 @@ final class Requests {
                 cause);
     }
 
-    /** Since JDK 25 waiting for a cancelled future throws an exception with the waiting method's name as its message. */
+    /** Since JDK 25 waiting for a canceled future throws an exception with the waiting method's name as its message. */
     private static boolean hasNoMessage(Throwable cancellation) {
         String message = cancellation.getMessage();
         return message == null || message.equals("get");
@@ -131,9 +131,9 @@ final class Requests {
     }
 
     /**
-     * The reply, if it is not an error (ADR-32).
+     * Returns the reply unless it is an error reply (ADR-32).
      *
-     * @throws RemoteErrorException if it is
+     * @throws RemoteErrorException if it is an error reply
      */
     static Message requireNoError(String subject, Message reply) {
         Headers headers = reply.getHeaders();
@@ -199,7 +199,7 @@ final class Requests {
         return received;
     }
 
-    /** The client library takes 0 for "for ever", so the shortest wait is 1 ns. */
+    /** The client library treats 0 as "forever", so the shortest wait is 1 ns. */
     private static Duration nextWait(RequestMany limits, long deadline, boolean isFirst) {
         long remaining = Math.max(1, deadline - System.nanoTime());
         Duration stall = limits.stall();

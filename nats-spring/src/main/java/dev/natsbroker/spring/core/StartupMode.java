@@ -1,19 +1,16 @@
 package dev.natsbroker.spring.core;
 
-/** What the start of the application does about a connection. */
+/** How a connection is established at application startup. */
 public enum StartupMode {
-    /**
-     * Begins to connect, and waits only for the first attempt, at most a second; if that fails, goes on trying in the background
-     * until there is a connection.
-     */
+    /** Waits only for the first attempt, at most one second; if that fails, keeps retrying in the background until connected. */
     BACKGROUND,
 
-    /** Waits for the connection, trying again and again; fails when the time is over. */
+    /** Blocks and retries until connected; startup fails when the timeout elapses. */
     WAIT,
 
-    /** Tries each server once, and fails if none takes the connection. */
+    /** Tries each server once, and fails if none accepts the connection. */
     FAIL_FAST,
 
-    /** Does nothing: the first who needs the connection has it made, and waits for it. */
+    /** Does not connect at startup: the first caller that needs the connection triggers it and waits. */
     ON_DEMAND
 }

@@ -2,7 +2,7 @@ package dev.natsbroker.spring.core;
 
 import org.jspecify.annotations.Nullable;
 
-/** A stream that the application needs does not exist ({@code err_code} 10059). */
+/** Thrown when a required stream does not exist ({@code err_code} 10059). */
 public class StreamNotFoundException extends JetStreamException {
     private static final long serialVersionUID = 1L;
 
@@ -10,7 +10,7 @@ public class StreamNotFoundException extends JetStreamException {
 
     private final String stream;
 
-    /** An exception with a message. */
+    /** Creates an exception with the given message. */
     public StreamNotFoundException(String message, String stream, @Nullable Throwable cause) {
         super(message, STREAM_NOT_FOUND, cause);
         this.stream = stream;

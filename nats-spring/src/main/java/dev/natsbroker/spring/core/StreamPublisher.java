@@ -16,7 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes to streams: a request whose reply is the stream's confirmation, and which is tried again while the stream changes its leader. */
+/** Publishes to streams with a request whose reply is the publish acknowledgment, and retries during a leader change. */
 final class StreamPublisher {
     /** ADR-22. */
     private static final int RETRIES = 2;
@@ -33,7 +33,7 @@ final class StreamPublisher {
         return ackOf(request(connection, subject, headers, body, timeout), subject);
     }
 
-    /** The stream's answer. */
+    /** Returns the stream's reply. */
     static Message request(
             Connection connection, String subject, @Nullable Headers headers, byte[] body, Duration timeout) {
         LeaderWait wait = new LeaderWait(connection, timeout, RETRIES);
@@ -56,7 +56,7 @@ final class StreamPublisher {
         }
     }
 
-    /** Only an id keeps the message from being stored twice. The next leader knows nothing of a batch that was begun. */
+    /** Only a message id prevents a retry from being stored twice. A new leader has no state for a batch in progress. */
     private static boolean asksForAnother(Message reply, @Nullable Headers headers) {
         if (headers == null
                 || !isRefusal(reply.getData())
@@ -72,7 +72,7 @@ final class StreamPublisher {
         }
     }
 
-    /** Spares confirmations from being parsed twice. */
+    /** A cheap check that avoids parsing acknowledgments twice. */
     private static boolean isRefusal(byte @Nullable [] answer) {
         return answer != null && Arrays.mismatch(answer, REFUSAL_START) == REFUSAL_START.length;
     }
@@ -108,7 +108,7 @@ final class StreamPublisher {
                     if (!isPassing || !wait.takeRetry()) {
                         return attempt;
                     }
-                    // After an answer that left it open, "not stored" may be untrue.
+                    // After a reply with an unknown outcome, "not stored" may be untrue.
                     return again.get()
                             .exceptionallyCompose(
                                     later -> isNobodyThere(later) ? attempt : CompletableFuture.failedFuture(later));

@@ -2,14 +2,14 @@ package dev.natsbroker.spring.core;
 
 import java.util.Arrays;
 
-/** Puts values into a subject with {@code {name}} tokens. */
+/** Expands the {@code {name}} placeholders of a subject. */
 final class SubjectTemplate {
     private SubjectTemplate() {}
 
     /**
      * The subject with its {@code {name}} tokens replaced.
      *
-     * @throws IllegalArgumentException if there are more or fewer values than {@code {name}}s, or a value is not one token
+     * @throws IllegalArgumentException if the number of values does not match the placeholders, or a value is not a single token
      */
     static String expand(String template, Object... variables) {
         if (variables.length == 0 && template.indexOf('{') < 0) {
@@ -31,8 +31,8 @@ final class SubjectTemplate {
     }
 
     /**
-     * A subject that a message can be published to. Servers store or forward one with wildcards as if they were letters, where no
-     * subscriber expects it.
+     * Checks that a subject is valid for publishing. Servers treat wildcards in a published subject as literal characters, so the message
+     * would be stored or forwarded where no subscriber expects it.
      *
      * @throws IllegalArgumentException if it has wildcards
      */

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEvent;
 
 /**
- * Something happened to a connection: it was made, lost, made again, closed, or its server is about to stop. Published on a
- * thread of the client library, which listeners must not block.
+ * Event published when a connection is established, lost, reestablished or closed, or when its server is about to shut down. Published on a
+ * client library thread; event listeners must not block.
  */
 public final class NatsConnectionEvent extends ApplicationEvent {
     private static final long serialVersionUID = 1L;
@@ -18,7 +18,7 @@ public final class NatsConnectionEvent extends ApplicationEvent {
     private final @Nullable String serverUrl;
     private final transient Connection connection;
 
-    /** An event of the connection called {@code name}. */
+    /** Creates an event for the connection with the given {@code name}. */
     public NatsConnectionEvent(
             Object source, String name, Events type, @Nullable String serverUrl, Connection connection) {
         super(source);
@@ -33,12 +33,12 @@ public final class NatsConnectionEvent extends ApplicationEvent {
         return name;
     }
 
-    /** What happened. */
+    /** The event type. */
     public Events getType() {
         return type;
     }
 
-    /** URL of the server in question, without user and password; null if there is none, such as when it was lost. */
+    /** URL of the affected server, without credentials; null if there is none, e.g. after a disconnect. */
     public @Nullable String getServerUrl() {
         return serverUrl;
     }

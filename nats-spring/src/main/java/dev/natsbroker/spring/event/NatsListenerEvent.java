@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEvent;
 
 /**
- * Something happened to a listener: it was started, paused, resumed or stopped, or it cannot receive. Published by the thread that
- * did it, when it is done. The source is the listener's container.
+ * Event published when a listener is started, paused, resumed or stopped, or cannot receive messages. Published after the change, on the
+ * thread that made it. The source is the listener's container.
  */
 public final class NatsListenerEvent extends ApplicationEvent {
     private static final long serialVersionUID = 1L;
@@ -16,21 +16,21 @@ public final class NatsListenerEvent extends ApplicationEvent {
     private final Type type;
     private final @Nullable Throwable failure;
 
-    /** What happened. */
+    /** The event type. */
     public enum Type {
-        /** It receives, unless it is paused; a JetStream listener may still be waiting for its stream. */
+        /** The listener is receiving messages, unless paused; a JetStream listener may still be waiting for its stream. */
         STARTED,
-        /** It takes no more messages. */
+        /** The listener accepts no more messages. */
         PAUSED,
-        /** It takes messages again. */
+        /** The listener accepts messages again. */
         RESUMED,
-        /** It takes no more messages, and its handlers have ended. */
+        /** The listener accepts no more messages, and its handlers have finished. */
         STOPPED,
-        /** It could not be started; or it runs, but cannot receive, and goes on trying. */
+        /** The listener failed to start, or is running but cannot receive and keeps retrying. */
         FAILED
     }
 
-    /** An event of the listener {@code listenerId}; {@code failure} is for {@link Type#FAILED} alone. */
+    /** Creates an event for the listener {@code listenerId}; {@code failure} is only for {@link Type#FAILED}. */
     public NatsListenerEvent(
             Object source,
             String listenerId,
@@ -51,7 +51,7 @@ public final class NatsListenerEvent extends ApplicationEvent {
         return listenerId;
     }
 
-    /** {@code core}, {@code jetstream}, {@code kv} or {@code service}. */
+    /** The kind of listener: {@code core}, {@code jetstream}, {@code kv} or {@code service}. */
     public String getKind() {
         return kind;
     }
@@ -61,12 +61,12 @@ public final class NatsListenerEvent extends ApplicationEvent {
         return connectionName;
     }
 
-    /** What happened. */
+    /** The event type. */
     public Type getType() {
         return type;
     }
 
-    /** Why it cannot receive; null for everything but {@link Type#FAILED}. */
+    /** The cause of the failure; null unless the type is {@link Type#FAILED}. */
     public @Nullable Throwable getFailure() {
         return failure;
     }

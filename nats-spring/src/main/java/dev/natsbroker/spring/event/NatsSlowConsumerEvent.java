@@ -3,8 +3,8 @@ package dev.natsbroker.spring.event;
 import org.springframework.context.ApplicationEvent;
 
 /**
- * A subscription of this application has more messages waiting than it may, so that the client library has begun to drop some.
- * Published on a thread of the client library, which listeners must not block.
+ * Event published when a subscription exceeds its pending limits and the client library starts dropping messages. Published on a client
+ * library thread; event listeners must not block.
  */
 public final class NatsSlowConsumerEvent extends ApplicationEvent {
     private static final long serialVersionUID = 1L;
@@ -12,7 +12,7 @@ public final class NatsSlowConsumerEvent extends ApplicationEvent {
     private final String name;
     private final long dropped;
 
-    /** An event of the connection called {@code name}. */
+    /** Creates an event for the connection with the given {@code name}. */
     public NatsSlowConsumerEvent(Object source, String name, long dropped) {
         super(source);
         this.name = name;

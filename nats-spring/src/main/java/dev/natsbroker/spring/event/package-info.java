@@ -1,4 +1,4 @@
-/** What happens to connections and listeners, as Spring application events. */
+/** Spring application events for connections and listeners. */
 @NullMarked
 package dev.natsbroker.spring.event;
 

@@ -8,20 +8,20 @@ import java.lang.annotation.Target;
 import org.springframework.context.annotation.Import;
 
 /**
- * On a configuration class: finds interfaces with {@link NatsExchange} and makes beans of them. They send by the bean of type
- * {@code NatsOperations}; those that name a connection, by a template for it.
+ * Scans for {@link NatsExchange} interfaces and registers a client bean for each; to be used on a configuration class. Clients send through
+ * the {@code NatsOperations} bean or, if they name a connection, through a template for that connection.
  */
 @Documented
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @Import(NatsExchangeRegistrar.class)
 public @interface EnableNatsExchanges {
-    /** Packages to search, with what is below; by default that of the annotated class. */
+    /** Base packages to scan, including subpackages; defaults to the package of the annotated class. */
     String[] basePackages() default {};
 
-    /** Classes in packages to search. */
+    /** Classes whose packages are scanned. */
     Class<?>[] basePackageClasses() default {};
 
-    /** Interfaces to make beans of; if there are any, nothing is searched unless packages are named. */
+    /** Interfaces to register; if set, only explicitly named packages are scanned. */
     Class<?>[] clients() default {};
 }

@@ -10,7 +10,7 @@ import org.springframework.messaging.handler.annotation.DestinationVariable;
 import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.handler.annotation.Headers;
 
-/** What one argument of an exchange method becomes. Immutable. */
+/** Maps one argument of an exchange method to a part of the message. Immutable. */
 final class ExchangeArgument {
     private final Role role;
     private final String name;

@@ -23,7 +23,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Mono;
 
-/** What one method of an exchange interface does; all decided beforehand. Thread-safe. */
+/** Implements one method of an exchange interface, from metadata resolved up front. Thread-safe. */
 final class ExchangeMethod {
     private static final boolean REACTOR =
             ClassUtils.isPresent("reactor.core.publisher.Mono", ExchangeMethod.class.getClassLoader());
@@ -101,7 +101,7 @@ final class ExchangeMethod {
         return publishes ? Shape.PUBLISH : Shape.VALUE;
     }
 
-    /** Sends; {@code values} are the arguments of the call. */
+    /** Sends the message; {@code values} are the arguments of the call. */
     @Nullable
     Object invoke(@Nullable Object... values) {
         switch (shape) {
@@ -142,7 +142,7 @@ final class ExchangeMethod {
         if (subject.subject().endsWith(">")) {
             return operations.to(expanded);
         }
-        // With the pattern, so that observations have a name for all its subjects; the template takes values by
+        // Passes the pattern, so that observations have one name for all its subjects; the template takes values by
         // position.
         Object[] values = subject.variableNames().stream().map(variables::get).toArray();
         return operations.to(subject.pattern(), values);
@@ -157,7 +157,7 @@ final class ExchangeMethod {
         MONO
     }
 
-    /** Apart, so that the class loads without Reactor. */
+    /** Separate class, so that the outer class loads without Reactor. */
     private static final class Reactor {
         static boolean isMono(Class<?> type) {
             return type == Mono.class;

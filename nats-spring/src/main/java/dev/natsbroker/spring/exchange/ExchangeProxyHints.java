@@ -32,7 +32,7 @@ final class ExchangeProxyHints implements BeanRegistrationAotProcessor {
 
     private static void register(Class<?> type, RuntimeHints hints) {
         hints.proxies().registerJdkProxy(type);
-        // The bean's class is the factory's: Spring does not look at the methods of the interface by itself.
+        // The bean class is the factory's, so Spring does not inspect the interface's methods by itself.
         new ReflectiveRuntimeHintsRegistrar().registerRuntimeHints(hints, type);
     }
 
@@ -49,7 +49,7 @@ final class ExchangeProxyHints implements BeanRegistrationAotProcessor {
         }
     }
 
-    /** Has the bean's definition generated into the package of the interface, which need not be public. */
+    /** Generates the bean definition in the package of the interface, which need not be public. */
     private static final class NextToInterface extends BeanRegistrationCodeFragmentsDecorator {
         private final Class<?> type;
 

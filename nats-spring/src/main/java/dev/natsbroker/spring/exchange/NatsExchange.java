@@ -10,8 +10,8 @@ import org.springframework.aot.hint.annotation.Reflective;
 import org.springframework.core.annotation.AliasFor;
 
 /**
- * A method of an interface that sends a message, as {@code @HttpExchange} does for HTTP. On the interface it says what all its
- * methods have in common, and marks it for {@link EnableNatsExchanges}.
+ * Declares an interface method that sends a message, like {@code @HttpExchange} for HTTP. At the type level, it declares attributes
+ * common to all methods, and marks the interface for {@link EnableNatsExchanges}.
  *
  * <pre>{@code
  * @NatsExchange("orders")
@@ -27,30 +27,30 @@ import org.springframework.core.annotation.AliasFor;
  * }
  * }</pre>
  *
- * A method that returns a value sends a request: its value, a {@code CompletableFuture} of it or a {@code Mono}. A method that
+ * A method that returns a value sends a request, and may return the reply, a {@code CompletableFuture} or a {@code Mono}. A method that
  * returns nothing ({@code void}, {@code CompletableFuture<Void>}, {@code Mono<Void>}) publishes. Errors are those of
  * {@code NatsOperations}.
  *
  * <p>Arguments: {@code @DestinationVariable} for the {@code {placeholders}} of the subject, {@code @Header}, {@code @Headers}
- * (a map), and one for the payload, with or without {@code @Payload}. Every attribute may have <code>${…}</code>.
+ * (a map), and one for the payload, with or without {@code @Payload}. All attributes support <code>${…}</code>.
  */
 @Documented
 @Reflective(ListenerReflectiveProcessor.class)
 @Target({ElementType.TYPE, ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 public @interface NatsExchange {
-    /** The same as {@link #subject}. */
+    /** Alias for {@link #subject}. */
     @AliasFor("subject")
     String value() default "";
 
     /**
-     * Subject. That of a method comes after that of its interface, with a dot between them; {@code {name}} stands for one token,
-     * {@code {*name}} at the end for several.
+     * The subject. A method-level subject is appended to the type-level one, separated by a dot. {@code {name}} is a placeholder for one
+     * token, a trailing {@code {*name}} for several.
      */
     @AliasFor("value")
     String subject() default "";
 
-    /** How long to wait for the reply, e.g. {@code 500ms}; otherwise as long as the template waits. */
+    /** The request timeout, e.g. {@code 500ms}; defaults to the template's. */
     String timeout() default "";
 
     /** Name of the connection; on the interface only. */

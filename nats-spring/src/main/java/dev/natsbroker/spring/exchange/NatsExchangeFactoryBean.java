@@ -14,12 +14,12 @@ import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.util.Assert;
 
-/** The bean of an exchange interface; made by a {@link NatsExchangeProxyFactory} bean if there is one. */
+/** Factory bean for the client of an exchange interface; uses a {@link NatsExchangeProxyFactory} bean if there is one. */
 public final class NatsExchangeFactoryBean<T> implements FactoryBean<T>, BeanFactoryAware {
     private final Class<T> type;
     private @Nullable BeanFactory beanFactory;
 
-    /** The bean of {@code type}; also called by what ahead-of-time processing generates next to the interface. */
+    /** Creates a factory bean for {@code type}; also called by AOT-generated code in the interface's package. */
     public NatsExchangeFactoryBean(Class<T> type) {
         this.type = type;
     }

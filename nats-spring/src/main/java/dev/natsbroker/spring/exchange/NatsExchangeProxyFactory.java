@@ -18,20 +18,20 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.util.Assert;
 
-/** Makes clients of interfaces with {@link NatsExchange} methods. Thread-safe. */
+/** Creates client proxies for interfaces with {@link NatsExchange} methods. Thread-safe. */
 public final class NatsExchangeProxyFactory {
     private final Function<String, NatsOperations> operations;
     private final UnaryOperator<String> placeholders;
 
-    /** Clients that send by {@code operations}; attributes have no placeholders. */
+    /** Creates a factory whose clients send through {@code operations}; placeholders in attributes are not resolved. */
     public NatsExchangeProxyFactory(NatsOperations operations) {
         this(ignored -> operations, UnaryOperator.identity());
     }
 
     /**
-     * Clients for several connections.
+     * Creates a factory for multiple connections.
      *
-     * @param operations by the name of the connection, empty for the default one
+     * @param operations returns the operations for a connection name, which is empty for the default one
      * @param placeholders resolves <code>${…}</code> in attributes
      */
     public NatsExchangeProxyFactory(Function<String, NatsOperations> operations, UnaryOperator<String> placeholders) {
@@ -40,9 +40,9 @@ public final class NatsExchangeProxyFactory {
     }
 
     /**
-     * A client that implements {@code type}.
+     * Creates a client proxy that implements {@code type}.
      *
-     * @throws IllegalArgumentException if it is no interface, or one of its methods makes no sense
+     * @throws IllegalArgumentException if the type is not an interface, or one of its methods is invalid
      */
     public <T> T createClient(Class<T> type) {
         Assert.isTrue(type.isInterface(), () -> type.getName() + " is no interface");
@@ -103,7 +103,7 @@ public final class NatsExchangeProxyFactory {
             };
         }
 
-        /** By a lookup inside of the interface: {@link InvocationHandler#invokeDefault} takes only what is public. */
+        /** Uses a private lookup in the interface, because {@link InvocationHandler#invokeDefault} requires public access. */
         private static @Nullable Object invokeDefault(Object proxy, Method method, @Nullable Object[] values)
                 throws Throwable {
             Class<?> owner = method.getDeclaringClass();

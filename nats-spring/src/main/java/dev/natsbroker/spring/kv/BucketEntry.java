@@ -5,12 +5,12 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a bucket holds, or held, for a key.
+ * A current or historical entry of a key-value bucket.
  *
  * @param bucket name of the bucket
  * @param key the key
- * @param value the value; null exactly if the entry is a delete or purge marker, or a watch asked for metadata only
- * @param revision number of the change, unique in the bucket and growing
+ * @param value the value; null exactly if the entry is a delete or purge marker, or a watch requested metadata only
+ * @param revision the revision, unique within the bucket and increasing
  * @param created when the server stored it
  * @param operation whether the key was put, deleted or purged
  * @param <T> type of the bucket's values

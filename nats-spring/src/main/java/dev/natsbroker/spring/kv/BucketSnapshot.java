@@ -9,7 +9,7 @@ import io.nats.client.impl.NatsKeyValueWatchSubscription;
 import java.io.IOException;
 import java.util.List;
 
-/** Reads what a bucket holds, all or nothing. */
+/** Reads the complete contents of a bucket, or fails. */
 record BucketSnapshot(SnapshotCollector<KeyValueEntry> collector) implements KeyValueWatcher {
     static List<KeyValueEntry> read(OpenBucket bucket, List<String> filters, KeyValueWatchOption... options)
             throws IOException, JetStreamApiException, InterruptedException {

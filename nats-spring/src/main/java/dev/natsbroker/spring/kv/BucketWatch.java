@@ -1,8 +1,8 @@
 package dev.natsbroker.spring.kv;
 
-/** A watch that runs until it is closed. It survives lost connections: missed changes follow when the server is back. */
+/** A watch that runs until it is closed. It survives lost connections: missed changes are delivered after the reconnect. */
 public interface BucketWatch extends AutoCloseable {
-    /** Ends the watch; returns without waiting for a callback that is running. */
+    /** Stops the watch without waiting for a running callback. */
     @Override
     void close();
 }

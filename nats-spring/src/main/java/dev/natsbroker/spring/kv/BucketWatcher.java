@@ -4,19 +4,19 @@ import dev.natsbroker.spring.NatsException;
 import org.slf4j.LoggerFactory;
 
 /**
- * Told of a bucket's changes, one at a time and in order, on a thread of the client library that it may block.
+ * Callback for the changes of a bucket. Invoked for one change at a time, in order, on a client library thread; it may block.
  *
  * @param <T> type of the bucket's values
  */
 @FunctionalInterface
 public interface BucketWatcher<T> {
-    /** A change. What it throws goes to {@link #onError}. */
+    /** Called for each change. Exceptions are passed to {@link #onError}. */
     void onEntry(BucketEntry<T> entry);
 
-    /** Everything that was there when the watch began has been delivered; called once. */
+    /** Called once, after all entries that existed at the start of the watch have been delivered. */
     default void onCurrent() {}
 
-    /** A value could not be read, {@link #onEntry} threw, or the watch could not go on; the watch goes on trying. */
+    /** Called when a value cannot be decoded, {@link #onEntry} throws, or the watch cannot resume. The watch keeps retrying. */
     default void onError(NatsException error) {
         LoggerFactory.getLogger(BucketWatcher.class).error("Watch of a bucket: {}", error.getMessage(), error);
     }

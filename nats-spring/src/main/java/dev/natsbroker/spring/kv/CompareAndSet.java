@@ -9,13 +9,13 @@ import org.springframework.core.retry.RetryPolicy;
 import org.springframework.core.retry.RetryTemplate;
 import org.springframework.util.backoff.BackOff;
 
-/** Reads, computes and writes under the condition that nobody wrote in between, until that is so. */
+/** An optimistic read-modify-write loop that retries until no concurrent write intervenes. */
 final class CompareAndSet<T> {
     private final KeyValueBucket<T> bucket;
     private final @Nullable Duration timeToLive;
     private final RetryTemplate retries;
 
-    /** Writes values that go away after {@code timeToLive}; null if they stay. */
+    /** Written values expire after {@code timeToLive}; null for no expiration. */
     CompareAndSet(KeyValueBucket<T> bucket, BackOff backOff, @Nullable Duration timeToLive) {
         this.bucket = bucket;
         this.timeToLive = timeToLive;
@@ -85,7 +85,7 @@ final class CompareAndSet<T> {
         return new NatsException("Cannot update key '" + key + "' in bucket '" + bucket.getName() + "'", last);
     }
 
-    /** Somebody was faster; kept apart from what the caller's function throws. */
+    /** Signals a concurrent write, as distinct from exceptions of the caller's function. */
     private static final class Conflict extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

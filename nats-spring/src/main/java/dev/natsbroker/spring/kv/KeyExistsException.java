@@ -3,14 +3,14 @@ package dev.natsbroker.spring.kv;
 import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
-/** A key was to be created and has a value already. */
+/** Thrown on an attempt to create a key that already has a value. */
 public class KeyExistsException extends NatsException {
     private static final long serialVersionUID = 1L;
 
     private final String bucket;
     private final String key;
 
-    /** A key that exists. */
+    /** Creates an exception for the given bucket and key. */
     public KeyExistsException(String bucket, String key, @Nullable Throwable cause) {
         super(
                 "Key '" + key + "' exists in bucket '" + bucket

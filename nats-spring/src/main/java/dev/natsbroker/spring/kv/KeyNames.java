@@ -3,7 +3,7 @@ package dev.natsbroker.spring.kv;
 import dev.natsbroker.spring.bucket.InvalidNameException;
 import java.util.regex.Pattern;
 
-/** Names that ADR-8 allows. */
+/** Validates bucket names and keys according to ADR-8. */
 final class KeyNames {
     private static final Pattern BUCKET = Pattern.compile("[A-Za-z0-9_-]+");
     private static final Pattern KEY = Pattern.compile("[-/_=A-Za-z0-9]+(\\.[-/_=A-Za-z0-9]+)*");

@@ -9,13 +9,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bucket with values of one type. What is missing is null, everywhere: a key without value, and one that was deleted.
- * Values themselves are never null. Thread-safe; calls block for the server's answer and throw a {@link NatsException} which
- * names bucket and key.
+ * A key-value bucket with values of one type. All methods return null for a missing or deleted key; stored values are never null. Thread-safe;
+ * calls block until the server responds and throw a {@link NatsException} that names the bucket and key.
  *
- * <p>Times to live are whole seconds, at least one (a fraction is rounded up), and need a bucket with a limit marker
- * ({@code KeyValueConfiguration.Builder.limitMarker}, ADR-48, server 2.11). Only the newest value of a key may have one: in a
- * bucket with a history the older value would come back, so there only {@link #create(String, Object, Duration)} takes one.
+ * <p>A time to live is rounded up to whole seconds, must be at least one second, and requires a bucket with a limit marker
+ * ({@code KeyValueConfiguration.Builder.limitMarker}, ADR-48, server 2.11). Only the latest value of a key may have one. In a bucket with
+ * history, the previous value would reappear on expiration, so only {@link #create(String, Object, Duration)} accepts a time to live there.
  *
  * @param <T> type of the values
  */
@@ -31,93 +30,90 @@ public interface KeyValueBucket<T> {
     @Nullable
     BucketEntry<T> getEntry(String key);
 
-    /** The key's value as it was at a revision, null if that is not kept, not a put, or another key's. */
+    /** The key's entry at the given revision; null if that revision is not retained, is not a put, or belongs to another key. */
     @Nullable
     BucketEntry<T> getEntry(String key, long revision);
 
-    /** Writes whatever was there before; returns the revision. */
+    /** Stores the value unconditionally; returns the revision. */
     long put(String key, T value);
 
-    /** Writes a value that goes away after {@code timeToLive}; returns the revision. */
+    /** Stores a value that expires after {@code timeToLive}; returns the revision. */
     long put(String key, T value, Duration timeToLive);
 
     /**
-     * Writes if the key has no value; returns the revision.
+     * Stores the value if the key has none; returns the revision.
      *
-     * @throws KeyExistsException if it has
+     * @throws KeyExistsException if the key already has a value
      */
     long create(String key, T value);
 
-    /** Like {@link #create(String, Object)}, with a value that goes away after {@code timeToLive}. */
+    /** Like {@link #create(String, Object)}, with a value that expires after {@code timeToLive}. */
     long create(String key, T value, Duration timeToLive);
 
     /**
-     * Writes if the key's last change is {@code revision}; returns the new revision.
+     * Stores the value if the key's latest revision is {@code revision}; returns the new revision.
      *
-     * @throws RevisionMismatchException if it is another
+     * @throws RevisionMismatchException if the revision differs
      */
     long update(String key, T value, long revision);
 
-    /** Like {@link #update(String, Object, long)}, with a value that goes away after {@code timeToLive}. */
+    /** Like {@link #update(String, Object, long)}, with a value that expires after {@code timeToLive}. */
     long update(String key, T value, long revision, Duration timeToLive);
 
     /**
-     * Replaces the value by what {@code function} makes of it, without losing a change of others: if the key was changed in
-     * between, everything begins again, with a back-off and as often as the template's retry policy allows.
+     * Atomically replaces the value with the result of {@code function}. If the key is modified concurrently, the update is retried with a
+     * back-off, as often as the template's retry policy allows.
      *
-     * @param function gets the value, null if there is none; null as its result deletes the key. May be called several times
-     * @return the value that the key has now
-     * @throws UpdateConflictException if others were faster each time
+     * @param function receives the current value, or null if there is none; returning null deletes the key. May be called several times
+     * @return the key's new value
+     * @throws UpdateConflictException if every attempt conflicted with a concurrent write
      */
     @Nullable
     T update(String key, Function<@Nullable T, @Nullable T> function);
 
-    /** Like {@link #update(String, Function)}, with a value that goes away after {@code timeToLive}. */
+    /** Like {@link #update(String, Function)}, with a value that expires after {@code timeToLive}. */
     @Nullable
     T update(String key, Function<@Nullable T, @Nullable T> function, Duration timeToLive);
 
-    /** Puts a delete marker; the history stays. No error if there is no such key. */
+    /** Deletes the key by writing a delete marker; its history is retained. A missing key is not an error. */
     void delete(String key);
 
-    /** Like {@link #delete(String)}, if the key's last change is {@code revision}. */
+    /** Like {@link #delete(String)}, if the key's latest revision is {@code revision}. */
     void delete(String key, long revision);
 
-    /** Puts a purge marker in place of the key's whole history. */
+    /** Replaces the key's entire history with a purge marker. */
     void purge(String key);
 
-    /**
-     * Like {@link #purge(String)}, with a marker that goes away after {@code timeToLive}, but not before the bucket's limit marker
-     * would.
-     */
+    /** Like {@link #purge(String)}, with a marker that expires after {@code timeToLive}, but not before the bucket's limit marker would. */
     void purge(String key, Duration timeToLive);
 
     /**
-     * Like {@link #purge(String, Duration)}, if the key's last change is {@code revision}.
+     * Like {@link #purge(String, Duration)}, if the key's latest revision is {@code revision}.
      *
-     * @throws RevisionMismatchException if it is another
+     * @throws RevisionMismatchException if the revision differs
      */
     void purge(String key, long revision, Duration timeToLive);
 
     /**
-     * Removes all that is kept of the keys that match, at once and without markers: watches do not see it.
+     * Removes all entries of the matching keys immediately and without markers, so watches are not notified.
      *
      * @param filter a key, with wildcards
      * @return how many entries were removed, markers included
      */
     long removeAll(String filter);
 
-    /** Keys that have a value, in the order of their last changes: all, or those that match a filter, e.g. {@code orders.*}. */
+    /** Returns the keys that have a value, ordered by their latest change and optionally filtered, e.g. by {@code orders.*}. */
     List<String> keys(String... filters);
 
-    /** All that is kept of a key, oldest first, markers included. */
+    /** Returns the retained history of a key, oldest first, including markers. */
     List<BucketEntry<T>> history(String key);
 
     /** Watches the whole bucket; see {@link #watch(List, BucketWatcher, KeyValueWatchOption...)}. */
     BucketWatch watch(BucketWatcher<T> watcher, KeyValueWatchOption... options);
 
     /**
-     * Delivers the last change of each matching key, then each further change, until closed. After a lost connection it goes
-     * on after the last change that it delivered.
+     * Delivers the latest entry of each matching key and then every change, until closed. After a connection loss, the watch resumes after the
+     * last delivered change.
      *
      * @param filters keys, with wildcards
      */

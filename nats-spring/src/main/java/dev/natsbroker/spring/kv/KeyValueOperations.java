@@ -6,37 +6,36 @@ import io.nats.client.api.KeyValueStatus;
 import java.util.List;
 import org.springframework.core.ParameterizedTypeReference;
 
-/** Key-value buckets, and their administration. Thread-safe; calls block for the server's answer. */
+/** Operations for accessing and managing key-value buckets. Thread-safe; calls block until the server responds. */
 public interface KeyValueOperations {
     /**
-     * A bucket with values of a type. Does not talk to the server: whether the bucket exists shows with the first call.
+     * Returns a typed view of a bucket. Does not contact the server: a missing bucket is detected by the first operation.
      *
-     * @throws NatsException if a bucket cannot have this name
+     * @throws NatsException if the name is not a valid bucket name
      */
     <T> KeyValueBucket<T> bucket(String name, Class<T> type);
 
-    /** A bucket with values of a generic type; see {@link #bucket(String, Class)}. */
+    /** Returns a view of a bucket with a generic value type; see {@link #bucket(String, Class)}. */
     <T> KeyValueBucket<T> bucket(String name, ParameterizedTypeReference<T> type);
 
     /**
-     * Makes the bucket, or changes it to this configuration.
+     * Creates the bucket, or updates it to the given configuration.
      *
-     * @throws NatsException if the server refuses, e.g. because what differs cannot be changed
+     * @throws NatsException if the server rejects the request, e.g. because an immutable setting differs
      */
     KeyValueStatus createOrUpdate(KeyValueConfiguration configuration);
 
     /**
-     * Makes the bucket if it is missing, with 3 replicas in a JetStream cluster that can place them and with 1 elsewhere, whatever the
-     * configuration says of them. One that exists is left as it is. An implementation that does not override this calls
-     * {@link #createOrUpdate}.
+     * Creates the bucket if it is missing, with 3 replicas in a JetStream cluster that can place them and 1 otherwise, ignoring the configured
+     * number. An existing bucket is left unchanged. The default implementation calls {@link #createOrUpdate}.
      *
-     * @throws NatsException if the server refuses, or servers that it needs are offline
+     * @throws NatsException if the server rejects the request, or required servers are offline
      */
     default void createWithDefaultReplicas(KeyValueConfiguration configuration) {
         createOrUpdate(configuration);
     }
 
-    /** Deletes a bucket and all that is in it; returns whether there was one. */
+    /** Deletes a bucket and its contents; returns whether it existed. */
     boolean deleteBucket(String name);
 
     /** Names of the account's buckets. */

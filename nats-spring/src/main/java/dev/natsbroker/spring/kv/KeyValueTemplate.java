@@ -25,7 +25,7 @@ import org.springframework.core.ParameterizedTypeReference;
 import org.springframework.util.backoff.BackOff;
 import org.springframework.util.backoff.ExponentialBackOff;
 
-/** {@link KeyValueOperations} on a connection. Thread-safe. */
+/** Template that implements {@link KeyValueOperations} on one connection. Thread-safe. */
 public final class KeyValueTemplate implements KeyValueOperations {
     private static final int BUCKET_EXISTS = 10058;
     private static final int NOT_AVAILABLE = 10008;
@@ -43,16 +43,16 @@ public final class KeyValueTemplate implements KeyValueOperations {
         R run(OpenBucket bucket) throws IOException, JetStreamApiException, InterruptedException;
     }
 
-    /** A template with the default API of JetStream and the default back-off: 20 retries, from 5 ms to 250 ms apart. */
+    /** Creates a template with the default JetStream API prefix and the default back-off: 20 retries, from 5 ms to 250 ms apart. */
     public KeyValueTemplate(NatsConnectionFactory connections, PayloadConverters converters) {
         this(connections, converters, defaultBackOff(), null);
     }
 
     /**
-     * A template.
+     * Creates a template with the given back-off and options.
      *
-     * @param updateBackOff how often, and after which pauses, an update by function begins again
-     * @param options prefix or domain of JetStream's API, null for the default
+     * @param updateBackOff the back-off for retrying a function-based update after a conflict
+     * @param options JetStream API prefix or domain, null for the default
      */
     public KeyValueTemplate(
             NatsConnectionFactory connections,
@@ -115,7 +115,7 @@ public final class KeyValueTemplate implements KeyValueOperations {
         target.call("create the stream", () -> createIfMissing(target, configuration));
     }
 
-    /** Asks again while a cluster elects a leader, for itself or for the new bucket; returns false if there is another bucket. */
+    /** Retries while the cluster elects a meta leader or a leader for the new bucket; returns false if a different bucket of that name exists. */
     private static boolean createIfMissing(BucketTarget target, KeyValueConfiguration configuration)
             throws IOException, JetStreamApiException {
         Connection connection = target.connection();
@@ -169,12 +169,12 @@ public final class KeyValueTemplate implements KeyValueOperations {
         return OpenBucket.target(connections.getConnection(), name, options);
     }
 
-    /** Does a call on the bucket, which is looked up on the server when it is used for the first time. */
+    /** Executes a call on the bucket, which is looked up on the server on first use. */
     <R extends @Nullable Object> R call(String name, String what, BucketCall<R> call) {
         return with(name, bucket -> bucket.call(what, () -> call.run(bucket)));
     }
 
-    /** The same for a call that changes nothing. */
+    /** Executes a read-only call on the bucket. */
     <R extends @Nullable Object> R read(String name, String what, BucketCall<R> call) {
         return with(name, bucket -> bucket.read(what, () -> call.run(bucket)));
     }
@@ -200,7 +200,7 @@ public final class KeyValueTemplate implements KeyValueOperations {
         return found;
     }
 
-    /** Completes when there is a connection, another one if the last was closed. */
+    /** Completes when a connection is available; a new one if the previous one was closed. */
     CompletableFuture<Connection> whenConnected() {
         return connections.whenConnected();
     }

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Watches keys, by the client library's means as long as the connection lasts. */
+/** Watches keys, using the client library's watch for as long as the connection lasts. */
 final class KeyWatch<T> extends ResumingWatch implements BucketWatch {
     private final KeyValueTemplate template;
     private final String bucketName;

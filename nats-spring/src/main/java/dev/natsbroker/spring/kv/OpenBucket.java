@@ -22,7 +22,7 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A bucket as it was found on a connection. Immutable. */
+/** A bucket that has been looked up on a connection. Immutable. */
 final class OpenBucket {
     /** No expectation about the key's last revision. */
     static final long ANY_REVISION = -1;
@@ -31,7 +31,7 @@ final class OpenBucket {
 
     private static final Duration ELECTION_PATIENCE = Duration.ofSeconds(5);
 
-    /** The client library has no type for a write that nobody has taken. */
+    /** The client library has no exception type for a write without responders. */
     private static final String NOT_TAKEN = "Error Publishing: 503";
 
     private final BucketTarget target;
@@ -71,7 +71,7 @@ final class OpenBucket {
         return target.connection();
     }
 
-    /** Where writes go (ADR-8): a mirror's to its origin, and through the prefix of the API that leads to another domain. */
+    /** The subject prefix for writes (ADR-8): a mirror's writes go to its origin, and writes to another domain go through its API prefix. */
     private static String writePrefix(BucketTarget target, @Nullable Mirror mirror) {
         if (mirror != null) {
             String own = NatsKeyValueUtil.toKeyPrefix(NatsKeyValueUtil.trimPrefix(mirror.getName()));
@@ -82,13 +82,16 @@ final class OpenBucket {
         return options == null || options.isDefaultPrefix() ? own : options.getPrefix() + own;
     }
 
-    /** Does a call, and again while its write finds no leader. One that may have been stored is not repeated: it could undo a later one. */
+    /**
+     * Executes a call, retrying while its write finds no leader. A write that may have been stored is not retried: it could overwrite a later
+     * one.
+     */
     <R extends @Nullable Object> R call(String what, BucketTarget.Call<R> call) {
         return repeat(
                 what, call, failure -> String.valueOf(failure.getMessage()).startsWith(NOT_TAKEN));
     }
 
-    /** Does a call that changes nothing, and again while a cluster does not answer it. */
+    /** Executes a read-only call, retrying while a cluster does not respond. */
     <R extends @Nullable Object> R read(String what, BucketTarget.Call<R> call) {
         return repeat(what, call, failure -> connection().getStatus() == Connection.Status.CONNECTED);
     }
@@ -109,7 +112,7 @@ final class OpenBucket {
         });
     }
 
-    /** At least as long as the client library waits for one answer. */
+    /** The retry timeout: at least the client library's request timeout. */
     private Duration patience() {
         Duration timeout = requestTimeout();
         return timeout.compareTo(ELECTION_PATIENCE) > 0 ? timeout : ELECTION_PATIENCE;
@@ -152,7 +155,7 @@ final class OpenBucket {
         }
     }
 
-    /** With a history the value under the one that expires would come back to life. */
+    /** In a bucket with history, the previous value would reappear when this one expires. */
     void requireNoHistory(String key) {
         if (configuration.getMaxHistoryPerKey() != 1) {
             throw new NatsException(target.failure("write key '" + key + "' with a time to live") + ": it keeps "

@@ -3,11 +3,11 @@ package dev.natsbroker.spring.kv;
 import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
-/** Somebody else changed the key since the revision that the caller expected. Nothing was written. */
+/** Thrown when the key has changed since the expected revision. Nothing was written. */
 public class RevisionMismatchException extends NatsException {
     private static final long serialVersionUID = 1L;
 
-    /** {@link #getActual()} if the server did not say. */
+    /** Value of {@link #getActual()} if the server did not report the revision. */
     public static final long UNKNOWN = -1;
 
     private final String bucket;
@@ -15,7 +15,7 @@ public class RevisionMismatchException extends NatsException {
     private final long expected;
     private final long actual;
 
-    /** A mismatch. */
+    /** Creates an exception with the expected and the actual revision. */
     public RevisionMismatchException(String bucket, String key, long expected, long actual, @Nullable Throwable cause) {
         super(
                 "Key '" + key + "' in bucket '" + bucket + "' is at revision "
@@ -43,7 +43,7 @@ public class RevisionMismatchException extends NatsException {
         return expected;
     }
 
-    /** Revision of the key's last change, 0 if it has none, {@link #UNKNOWN} if the server did not say. */
+    /** Revision of the key's last change, 0 if it has none, {@link #UNKNOWN} if the server did not report it. */
     public long getActual() {
         return actual;
     }

@@ -3,7 +3,7 @@ package dev.natsbroker.spring.kv;
 import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
-/** A bucket holds a value that is not of the bucket's type. */
+/** Thrown when a stored value cannot be converted to the bucket's value type. */
 public class UndecodableValueException extends NatsException {
     private static final long serialVersionUID = 1L;
 
@@ -11,7 +11,7 @@ public class UndecodableValueException extends NatsException {
     private final String key;
     private final long revision;
 
-    /** A value that cannot be read. */
+    /** Creates an exception for the given entry. */
     public UndecodableValueException(
             String bucket, String key, long revision, String typeName, @Nullable Throwable cause) {
         super(

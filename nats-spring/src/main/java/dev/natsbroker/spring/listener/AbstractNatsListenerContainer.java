@@ -19,13 +19,13 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * The life of a container: one lock for starting, stopping, pausing and resuming, so that what subclasses do in {@code do…} is
- * never done twice at a time. Numbers and state are read without it.
+ * Base class that implements the container lifecycle. One lock guards starting, stopping, pausing and resuming, so the {@code do…} methods of
+ * subclasses never run concurrently. Counters and state are read without the lock.
  */
 public abstract class AbstractNatsListenerContainer implements NatsListenerContainer {
     private static final Logger log = LoggerFactory.getLogger(AbstractNatsListenerContainer.class);
 
-    /** Numbers of this container. */
+    /** The message counters of this container. */
     protected final ListenerCounters counters = new ListenerCounters();
 
     private final ReentrantLock lifecycle = new ReentrantLock();
@@ -35,9 +35,9 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
     private final Duration shutdownTimeout;
     private volatile ListenerState state = ListenerState.STOPPED;
     private volatile boolean paused;
-    /** Which start a connection that comes late belongs to; guarded by the lock. */
+    /** Identifies the start that a late connection belongs to; guarded by the lock. */
     private long generation;
-    /** What it receives from; guarded by the lock. */
+    /** The connection in use; guarded by the lock. */
     private @Nullable Connection used;
 
     private final ConnectionListener closed = this::onConnectionEvent;
@@ -45,9 +45,9 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
     private final OwnRequests ownRequests;
 
     /**
-     * A stopped container.
+     * Creates a stopped container.
      *
-     * @param shutdownTimeout how long handlers that run may take to end when the container is stopped
+     * @param shutdownTimeout maximum time to wait for running handlers when the container stops
      */
     protected AbstractNatsListenerContainer(
             String id, NatsConnectionFactory connectionFactory, boolean autoStartup, Duration shutdownTimeout) {
@@ -58,29 +58,29 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
         this.ownRequests = new OwnRequests(id);
     }
 
-    /** Receives what happens to this container as {@link NatsListenerEvent}s; nobody if not set. */
+    /** Sets the publisher for this container's {@link NatsListenerEvent}s; without one, no events are published. */
     public final void setApplicationEventPublisher(@Nullable ApplicationEventPublisher publisher) {
         events.setPublisher(publisher);
     }
 
-    /** Begins to receive; under the lock. May wait for the server's answers. Throws if that is not possible. */
+    /** Starts receiving, or throws if that is not possible. Called under the lock; may block on server responses. */
     protected abstract void doStart(Connection connection) throws Exception;
 
     /**
-     * Takes no new messages at once, lets handlers that run end within {@code limit}, then interrupts them; under the lock.
-     * What was not handled to its end is not acknowledged.
+     * Stops accepting messages immediately, waits up to {@code limit} for running handlers, then interrupts them. Called under the lock.
+     * Messages that were not fully processed are not acknowledged.
      */
     protected abstract void doStop(Duration limit);
 
-    /** Whether the application cannot go on when this listener cannot be started. */
+    /** Whether a failure to start this listener fails the application. */
     protected boolean isFatal() {
         return true;
     }
 
-    /** Takes no more messages; under the lock, only while running. */
+    /** Stops accepting messages. Called under the lock, only while running. */
     protected abstract void doPause();
 
-    /** Takes messages again; under the lock, only while running. */
+    /** Resumes accepting messages. Called under the lock, only while running. */
     protected abstract void doResume();
 
     /** Whether the current thread runs one of the handlers that {@link #doStop} waits for. */
@@ -88,7 +88,10 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
         return CurrentHandler.isOf(this);
     }
 
-    /** Whether a handler has asked, and this is done later: somebody who stops the container has the lock and waits for the handler. */
+    /**
+     * Defers the action if it was requested by one of this container's handlers, and returns whether it did: a thread that stops the container
+     * holds the lock while it waits for the handler.
+     */
     private boolean isLeftForLater(Runnable action) {
         if (!isOwnHandler() || (state != ListenerState.STOPPING && ownRequests.isIdle())) {
             return false;
@@ -115,7 +118,7 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
         }
     }
 
-    /** Whether it has started; not if it had before, or waits for the connection. */
+    /** Returns whether the container was started; false if it was already running or is waiting for the connection. */
     private boolean startNow() {
         lifecycle.lock();
         try {
@@ -163,7 +166,7 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
         starter.start();
     }
 
-    /** Starts under the lock, and tells what became of it; {@code start} says whether it has started. */
+    /** Starts under the lock and publishes the outcome; {@code start} returns whether the container was started. */
     private void startAndTell(BooleanSupplier start) {
         boolean started = false;
         RuntimeException failure = null;
@@ -194,7 +197,7 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
         return startOn(connection);
     }
 
-    /** Starts on this connection, or on the next if this one was closed meanwhile; whether it has started. */
+    /** Starts on this connection, or on the next one if it has been closed; returns whether the container was started. */
     private boolean startOn(Connection connection) {
         try {
             startWith(connection);
@@ -226,7 +229,7 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
         used = connection;
         connection.addConnectionListener(closed);
         if (connection.getStatus() == Status.CLOSED) {
-            // before it could learn of it
+            // closed before this container could be notified
             onConnectionEvent(connection, Events.CLOSED);
         }
         if (paused) {
@@ -259,10 +262,10 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
         }
     }
 
-    /** What a handler can do to stop its own container without waiting for itself. */
+    /** Lets a handler stop its own container without waiting for itself. */
     private void receiveNoMore() {
         if (!lifecycle.tryLock()) {
-            return; // somebody else stops it
+            return; // another thread is stopping it
         }
         try {
             if (state == ListenerState.RUNNING) {
@@ -286,14 +289,14 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
         doStop(shutdownTimeout);
     }
 
-    // On a thread of the client library, which must not wait.
+    // Runs on a client library thread, which must not block.
     private void onConnectionEvent(Connection connection, Events event) {
         if (event == Events.CLOSED) {
             inBackground(() -> startAndTell(() -> goOnWithAnother(connection)));
         }
     }
 
-    /** The connection was given up for good, and this container had not been stopped before. */
+    /** Switches to a new connection if the old one was closed permanently while this container was running. */
     private boolean goOnWithAnother(Connection givenUp) {
         if (used != givenUp || state != ListenerState.RUNNING) {
             return false;
@@ -315,12 +318,12 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
     @Override
     public final void stop(Runnable callback) {
         if (isOwnHandler()) {
-            // whoever closes the application from a handler waits for the callback
+            // a handler that closes the application context waits for the callback
             stop();
             callback.run();
             return;
         }
-        // A thread of its own, so that all containers of an application end their handlers side by side.
+        // A dedicated thread, so that all containers of an application shut down in parallel.
         Thread stopper = new Thread(
                 () -> {
                     try {
@@ -376,7 +379,7 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
         }
     }
 
-    /** Tells the application that this container cannot receive, though it runs and goes on trying. */
+    /** Notifies the application that this container cannot receive, although it is running and keeps retrying. */
     protected final void publishFailure(Throwable failure) {
         if (lifecycle.isHeldByCurrentThread()) {
             events.keepForStarted(failure);
@@ -416,7 +419,7 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
         return connectionFactory;
     }
 
-    /** Messages that wait for this listener, null if that is not known. Must not wait for the server. */
+    /** Number of messages pending for this listener; null if unknown. Must not block on the server. */
     protected @Nullable Long lag() {
         return null;
     }

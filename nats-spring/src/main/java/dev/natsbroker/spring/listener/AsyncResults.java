@@ -9,14 +9,14 @@ import org.reactivestreams.Publisher;
 import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Mono;
 
-/** Results that come later: completion stages as they are, and Reactor's types, if Reactor is there, as completion stages. */
+/** Adapts asynchronous results to completion stages, including Reactor types if Reactor is on the class path. */
 public final class AsyncResults {
     private static final boolean REACTOR =
             ClassUtils.isPresent("reactor.core.publisher.Mono", AsyncResults.class.getClassLoader());
 
     private AsyncResults() {}
 
-    /** {@code result}, or if it is a {@code Mono}, a completion stage of it; that subscribes to the {@code Mono}. */
+    /** Subscribes to a {@code Mono} and returns it as a completion stage; returns any other {@code result} as is. */
     public static @Nullable Object adapt(@Nullable Object result) {
         if (result == null || !REACTOR || result instanceof CompletionStage) {
             return result;
@@ -24,7 +24,7 @@ public final class AsyncResults {
         return Reactor.adapt(result);
     }
 
-    /** What made a completion stage fail, without the wrapping that passing it on has added. */
+    /** Returns the cause of a completion stage's failure, without the wrapper exceptions added during propagation. */
     public static Throwable unwrap(Throwable failure) {
         Throwable cause = failure.getCause();
         boolean wraps = failure instanceof CompletionException || failure instanceof ExecutionException;
@@ -35,19 +35,18 @@ public final class AsyncResults {
         return stage instanceof Future<?> future && future.isDone();
     }
 
-    /** Ends the work of a completion stage, as far as it can be; a coroutine is cancelled. */
+    /** Cancels a completion stage as far as possible, including a coroutine. */
     public static void cancel(CompletionStage<?> stage) {
         if (stage instanceof Future<?> future) {
             future.cancel(true);
         }
     }
 
-    /** Apart, so that the class loads without Reactor. */
+    /** Separate class, so that the outer class loads without Reactor. */
     private static final class Reactor {
         static Object adapt(Object result) {
             return result instanceof Publisher<?> publisher
-                    // With what is current for this thread, such as the observation of the message, for WebClient and
-                    // others.
+                    // Captures this thread's context, such as the message's observation, for WebClient and others.
                     ? Mono.from(publisher).contextCapture().toFuture()
                     : result;
         }

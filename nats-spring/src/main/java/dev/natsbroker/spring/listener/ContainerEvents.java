@@ -9,8 +9,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * Tells the application what happens to a container. What listens to events may start and stop containers on any thread: never
- * called with a lock. Thread-safe.
+ * Publishes the events of a container. Never called under a lock, because event listeners may start and stop containers on any thread.
+ * Thread-safe.
  */
 final class ContainerEvents {
     private static final Logger log = LoggerFactory.getLogger(ContainerEvents.class);
@@ -22,7 +22,7 @@ final class ContainerEvents {
         this.publisher = publisher;
     }
 
-    /** Keeps a failure that was found while starting until the start has been told. Does not publish. */
+    /** Defers a failure detected during startup until the start event has been published. Does not publish. */
     void keepForStarted(Throwable failure) {
         foundAtStart.set(failure);
     }

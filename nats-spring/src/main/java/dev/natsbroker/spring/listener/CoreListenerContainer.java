@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives messages on core subjects. Paused or stopped, it unsubscribes: what has arrived by then is handled, what is published
- * later goes to other members of its queue group, or to nobody.
+ * Listener container for core NATS subjects. It unsubscribes when paused or stopped: messages already received are processed, and later
+ * messages go to other members of its queue group, if any.
  */
 public final class CoreListenerContainer extends AbstractNatsListenerContainer {
     private static final Logger log = LoggerFactory.getLogger(CoreListenerContainer.class);
@@ -25,7 +25,7 @@ public final class CoreListenerContainer extends AbstractNatsListenerContainer {
     private volatile @Nullable CoreSubscription subscription;
     private final AtomicLong droppedBefore = new AtomicLong();
 
-    /** A stopped container that calls {@code handler}. */
+    /** Creates a stopped container that calls {@code handler}. */
     public CoreListenerContainer(
             String id,
             NatsConnectionFactory connectionFactory,
@@ -36,7 +36,8 @@ public final class CoreListenerContainer extends AbstractNatsListenerContainer {
         super(id, connectionFactory, options.autoStartup(), options.shutdownTimeout());
         this.options = options;
         this.slots = new HandlerSlots(id, options.concurrency(), options.executor());
-        // The receiving thread and threads of its own are interrupted by ending them, those of an executor are not.
+        // The receiving thread and the container's own threads are interrupted on shutdown; an executor's threads are
+        // not.
         this.invoker = new ListenerInvoker(id, handler, options.timeout(), options.executor() != null);
         Replies replies = new Replies(converters, options.sendTo());
         this.processor =
@@ -121,7 +122,7 @@ public final class CoreListenerContainer extends AbstractNatsListenerContainer {
     protected void doResume() {
         CoreSubscription current = subscription;
         if (current != null) {
-            // What arrived before the pause is handled first, to keep the order.
+            // Messages received before the pause are processed first, to preserve order.
             current.drain(options.shutdownTimeout());
             if (slots.areReceivingThreads()) {
                 slots.awaitIdle(options.shutdownTimeout());

@@ -8,19 +8,19 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
 
 /**
- * What a core listener does, all defaults applied.
+ * The effective settings of a core listener, with all defaults applied.
  *
- * @param subjects what it subscribes to
- * @param queue its queue group, null for none
- * @param sendTo where values go if the message has no reply subject
- * @param concurrency how many messages may be in work at a time, 1 or more
- * @param executor runs the handler; null for the receiving thread, or threads of its own if the concurrency is above 1
- * @param timeout how long handling a message may take, null for no limit
- * @param errorHandler decides about failures, null for logs and error replies
- * @param autoStartup whether it starts with the application
- * @param shutdownTimeout how long handlers that run may take to end when the listener is stopped
- * @param pendingMessagesMax how many messages may wait in memory, 0 for no limit
- * @param pendingBytesMax how many bytes may wait in memory, 0 for no limit
+ * @param subjects the subjects to subscribe to
+ * @param queue the queue group, null for none
+ * @param sendTo the subjects for return values if a message has no reply subject
+ * @param concurrency maximum number of messages processed concurrently, at least 1
+ * @param executor runs the handler; null for the receiving thread, or the listener's own threads if the concurrency is above 1
+ * @param timeout the processing timeout per message, null for no limit
+ * @param errorHandler handles failures; null to log them and send error replies
+ * @param autoStartup whether to start with the application context
+ * @param shutdownTimeout maximum time to wait for running handlers when the listener stops
+ * @param pendingMessagesMax maximum number of pending messages in memory, 0 for no limit
+ * @param pendingBytesMax maximum number of pending bytes in memory, 0 for no limit
  */
 public record CoreListenerOptions(
         List<SubjectPattern> subjects,
@@ -34,7 +34,7 @@ public record CoreListenerOptions(
         Duration shutdownTimeout,
         long pendingMessagesMax,
         long pendingBytesMax) {
-    /** Checks what makes sense. */
+    /** Validates the options. */
     public CoreListenerOptions {
         Assert.isTrue(concurrency > 0, () -> "concurrency is " + concurrency + ", allowed is 1 or more");
         Assert.isTrue(

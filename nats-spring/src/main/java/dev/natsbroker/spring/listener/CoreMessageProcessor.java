@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What happens to one message of a core listener: the handler is called, and its value sent, or its failure dealt with. Whatever
- * goes wrong ends here, so that the next message is handled.
+ * Processes one message of a core listener: invokes the handler, then sends its result or handles its failure. No exception propagates, so
+ * that the next message is processed.
  */
 final class CoreMessageProcessor {
     private static final Logger log = LoggerFactory.getLogger(CoreMessageProcessor.class);
@@ -40,7 +40,7 @@ final class CoreMessageProcessor {
         this.counters = counters;
     }
 
-    /** Handles a message; returns what to wait for until that is over, null if it is. */
+    /** Processes a message; returns a stage that completes when processing ends, or null if it has already ended. */
     @Nullable
     CompletionStage<?> process(Connection connection, Message message, SubjectPattern pattern) {
         NatsListenerContainer before = CurrentHandler.enter(container);
@@ -51,7 +51,7 @@ final class CoreMessageProcessor {
         }
     }
 
-    @SuppressWarnings("try") // the scope is only there to be closed
+    @SuppressWarnings("try") // the scope variable is only used by try-with-resources
     private @Nullable CompletionStage<?> call(Connection connection, Message message, SubjectPattern pattern) {
         counters.countReceived();
         Processing processing = observation.start(container, pattern.pattern(), message);
@@ -70,7 +70,7 @@ final class CoreMessageProcessor {
         return null;
     }
 
-    /** The handler could not even be called. */
+    /** Handles a message for which the handler could not be invoked. */
     void reject(Connection connection, Message message, SubjectPattern pattern, Exception reason) {
         counters.countReceived();
         Processing processing = observation.start(container, pattern.pattern(), message);
@@ -104,7 +104,7 @@ final class CoreMessageProcessor {
         return null;
     }
 
-    @SuppressWarnings("try") // the scope is only there to be closed
+    @SuppressWarnings("try") // the scope variable is only used by try-with-resources
     private void fail(Work work, Throwable failure) {
         try (Scope scope = work.processing.enter()) {
             Object reply = recover(work, failure);

@@ -51,7 +51,7 @@ final class CoreSubscription {
         }
     }
 
-    /** Says so when the client library has dropped messages since the last time; on the receiving thread. */
+    /** Logs messages that the client library has dropped since the last check; called on the receiving thread. */
     void checkDropped() {
         long dropped = dispatcher.getDroppedCount();
         if (dropped != droppedReported) {
@@ -74,7 +74,7 @@ final class CoreSubscription {
         return Math.max(0, dispatcher.getPendingMessageCount());
     }
 
-    /** Unsubscribes; what has arrived is still handled. Does not wait for a server that is away. */
+    /** Unsubscribes; messages already received are still processed. Does not wait for an unavailable server. */
     void beginDrain() {
         if (draining != null || !dispatcher.isActive()) {
             return;
@@ -108,7 +108,7 @@ final class CoreSubscription {
         return CompletableFuture.completedFuture(false);
     }
 
-    /** The client library then does not subscribe again when the server is back. It would forget what waits here. */
+    /** Unsubscribes locally, so that the client library does not resubscribe after a reconnect. It would discard the pending messages. */
     private CompletableFuture<Boolean> unsubscribeHere() {
         try {
             options.subjects().forEach(pattern -> dispatcher.unsubscribe(pattern.subject()));
@@ -124,10 +124,10 @@ final class CoreSubscription {
         drained.whenComplete((value, failure) -> done.complete(failure == null && value));
     }
 
-    /** Unsubscribes and waits until the receiving thread has handed over all that has arrived; whether it has in time. */
+    /** Unsubscribes and waits until the receiving thread has dispatched all received messages; returns whether it did so in time. */
     boolean drain(Duration limit) {
         if (!isConnected()) {
-            // Nothing arrives, and the client library would wait for the server first.
+            // Nothing more can arrive, and the client library would wait for the server first.
             return awaitNothingPending(limit, () -> true);
         }
         beginDrain();
@@ -153,7 +153,7 @@ final class CoreSubscription {
         return true;
     }
 
-    /** Ends the receiving thread, by an interrupt if it still runs a handler. */
+    /** Stops the receiving thread, interrupting it if it is still running a handler. */
     void close() {
         Dispatchers.close(connection, dispatcher);
     }

@@ -3,15 +3,15 @@ package dev.natsbroker.spring.listener;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows whose handler the current thread runs, error handlers included: a container that waited for its handlers would wait for the
- * one that stops it.
+ * Tracks which container's handler or error handler the current thread is running, so that a container that is stopped by its own handler does
+ * not wait for that handler.
  */
 public final class CurrentHandler {
     private static final ThreadLocal<@Nullable NatsListenerContainer> OWNER = new ThreadLocal<>();
 
     private CurrentHandler() {}
 
-    /** The current thread begins to run a handler of {@code container}; returns what to give to {@link #leave}. */
+    /** Marks the current thread as running a handler of {@code container}; returns the value to pass to {@link #leave}. */
     public static @Nullable NatsListenerContainer enter(NatsListenerContainer container) {
         NatsListenerContainer before = OWNER.get();
         OWNER.set(container);

@@ -5,13 +5,13 @@ import io.nats.client.Dispatcher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends dispatchers, of which a connection that is closed has ended its own. */
+/** Closes dispatchers, allowing for a closed connection having already closed its own. */
 public final class Dispatchers {
     private static final Logger log = LoggerFactory.getLogger(Dispatchers.class);
 
     private Dispatchers() {}
 
-    /** Unsubscribes and ends the receiving thread at once, by an interrupt if it runs a handler. */
+    /** Unsubscribes and stops the receiving thread immediately, interrupting a running handler. */
     public static void close(Connection connection, Dispatcher dispatcher) {
         try {
             if (dispatcher.isActive()) {

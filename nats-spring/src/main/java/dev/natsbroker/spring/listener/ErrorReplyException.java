@@ -4,8 +4,8 @@ import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown by a listener to choose what its caller gets: an error reply with this code and text (ADR-32). Any other exception is
- * answered with 500, and a message that could not be read with 400.
+ * Thrown by a listener to send an error reply with a specific code and description (ADR-32). Any other exception results in code 500, and an
+ * unreadable message in code 400.
  */
 public class ErrorReplyException extends NatsException {
     private static final long serialVersionUID = 1L;
@@ -13,24 +13,24 @@ public class ErrorReplyException extends NatsException {
     private final int code;
     private final String description;
 
-    /** An error reply with a code, e.g. 404, and a text. */
+    /** Creates an error reply with the given code, e.g. 404, and description. */
     public ErrorReplyException(int code, String description) {
         this(code, description, null);
     }
 
-    /** An error reply with a code, e.g. 404, a text, and what it comes from (which the caller does not see). */
+    /** Creates an error reply with the given code, e.g. 404, description and cause. The cause is not sent to the requester. */
     public ErrorReplyException(int code, String description, @Nullable Throwable cause) {
         super("Error " + code + ": " + description, cause);
         this.code = code;
         this.description = description;
     }
 
-    /** The code that the caller gets. */
+    /** The error code sent to the requester. */
     public int getCode() {
         return code;
     }
 
-    /** The text that the caller gets. */
+    /** The description sent to the requester. */
     public String getDescription() {
         return description;
     }

@@ -2,7 +2,7 @@ package dev.natsbroker.spring.listener;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** One run of a handler on a thread, which may be interrupted as long as it lasts, and never after. */
+/** One invocation of a handler. Its thread may be interrupted during the invocation, but never afterwards. */
 final class HandlerRun {
     private static final int RUNNING = 0;
     private static final int INTERRUPTING = 1;
@@ -13,7 +13,7 @@ final class HandlerRun {
     private final AtomicInteger state = new AtomicInteger();
     private volatile boolean timedOut;
 
-    /** Interrupts the handler, if it has not ended; by any thread. */
+    /** Interrupts the handler if it is still running. May be called by any thread. */
     void interrupt() {
         if (state.compareAndSet(RUNNING, INTERRUPTING)) {
             thread.interrupt();
@@ -21,13 +21,13 @@ final class HandlerRun {
         }
     }
 
-    /** Interrupts the handler because its time is over. */
+    /** Interrupts the handler because it timed out. */
     void timeOut() {
         timedOut = true;
         interrupt();
     }
 
-    /** By the handler's thread when the handler has ended; whether its time was over before that. */
+    /** Called by the handler's thread when the handler has finished; returns whether it had timed out. */
     boolean endedTooLate() {
         if (state.compareAndSet(RUNNING, ENDED)) {
             return false;

@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
- * How many messages of a listener are in work at a time, and on which threads. The receiving thread waits for a free slot, so that
- * messages that come faster than they are handled wait in the client library, which knows a limit. Without an executor and with
- * one slot the receiving thread handles messages itself. A message has its slot until its asynchronous result is there.
+ * Limits the number of messages that a listener processes concurrently, and assigns them to threads. The receiving thread blocks until a slot
+ * is free, so that a backlog builds up in the client library, where pending limits apply. With one slot and no executor, the receiving thread
+ * processes messages itself. A message occupies its slot until its asynchronous result completes.
  */
 final class HandlerSlots {
     private static final Logger log = LoggerFactory.getLogger(HandlerSlots.class);
@@ -29,7 +29,7 @@ final class HandlerSlots {
     private volatile Run current;
     private @Nullable ExecutorService own;
 
-    /** What lasts from a start to a stop: a message that still waits for a slot then is not for the next start. */
+    /** The state between one start and stop, so that a message still waiting for a slot is not carried over to the next start. */
     private static final class Run {
         final Semaphore free;
         final @Nullable Executor executor;
@@ -48,7 +48,7 @@ final class HandlerSlots {
         this.current = new Run(concurrency, configured);
     }
 
-    /** All slots are free, whatever an earlier run has left behind; under the container's lock. */
+    /** Starts a run with all slots free, regardless of earlier runs. Called under the container's lock. */
     void open() {
         if (configured == null && concurrency > 1) {
             CustomizableThreadFactory threads = new CustomizableThreadFactory("nats-" + id + "-");
@@ -59,10 +59,10 @@ final class HandlerSlots {
     }
 
     /**
-     * Runs the task as soon as there is a slot; on the receiving thread.
+     * Runs the task as soon as a slot is free; called on the receiving thread.
      *
-     * @param task handles a message; returns what to wait for before its slot is free again, null for nothing
-     * @param rejected called instead if the executor does not take the task
+     * @param task handles a message; returns a stage whose completion frees the slot, or null to free it immediately
+     * @param rejected called instead if the executor rejects the task
      * @param subject names the message in the log
      */
     void run(
@@ -89,7 +89,7 @@ final class HandlerSlots {
         }
     }
 
-    /** Whether there is one; at a stop the receiving thread is interrupted, or gets the slot of a handler that was. */
+    /** Returns whether a slot was acquired. On stop, the receiving thread is interrupted, or gets the slot of an interrupted handler. */
     private static boolean awaitSlot(Run run) {
         try {
             run.free.acquire();
@@ -123,7 +123,7 @@ final class HandlerSlots {
         return current.executor == null;
     }
 
-    /** Waits until nothing is in work; whether that was so in time. */
+    /** Waits until no message is being processed; returns false on timeout. */
     boolean awaitIdle(Duration limit) {
         Semaphore slots = current.free;
         try {
@@ -138,12 +138,12 @@ final class HandlerSlots {
         }
     }
 
-    /** From now on no message gets a slot. */
+    /** Rejects all further messages. */
     void refuse() {
         current.closed = true;
     }
 
-    /** Ends the listener's own threads; under the container's lock. */
+    /** Stops the listener's own threads; under the container's lock. */
     void close() {
         ExecutorService threads = own;
         own = null;

@@ -8,12 +8,12 @@ public final class ListenerCounters {
     private final LongAdder processed = new LongAdder();
     private final LongAdder failed = new LongAdder();
 
-    /** A message came, and is in flight from now on. */
+    /** Counts a received message, which is now in flight. */
     public void countReceived() {
         received.increment();
     }
 
-    /** The handler ended well; the message is no longer in flight. */
+    /** The handler succeeded; the message is no longer in flight. */
     public void countProcessed() {
         processed.increment();
     }
@@ -28,7 +28,7 @@ public final class ListenerCounters {
         return received.sum();
     }
 
-    /** Messages whose handler ended well. */
+    /** Messages whose handler succeeded. */
     public long processed() {
         return processed.sum();
     }
@@ -40,7 +40,8 @@ public final class ListenerCounters {
 
     /** Messages being handled. */
     public long inFlight() {
-        // What has ended is read first: the other way round a message that comes in between would count as minus one.
+        // Read the completed count first: in the opposite order, a message processed in between would make the result
+        // negative.
         long ended = processed.sum() + failed.sum();
         return Math.max(0, received.sum() - ended);
     }

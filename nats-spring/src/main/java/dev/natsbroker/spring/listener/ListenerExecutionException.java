@@ -3,14 +3,14 @@ package dev.natsbroker.spring.listener;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.listener.method.InvalidMessageException;
 
-/** A listener failed on a message; the cause is what its method threw, or an {@link InvalidMessageException}. */
+/** Thrown when a listener fails to process a message. The cause is the method's exception or an {@link InvalidMessageException}. */
 public class ListenerExecutionException extends NatsException {
     private static final long serialVersionUID = 1L;
 
     private final String listenerId;
     private final Throwable failure;
 
-    /** A failure of the listener {@code listenerId} on a message with this subject. */
+    /** Creates an exception for a failure of the listener {@code listenerId} on a message with this subject. */
     public ListenerExecutionException(String listenerId, String subject, Throwable failure) {
         super("Listener '" + listenerId + "' failed on a message on '" + subject + "': " + failure, failure);
         this.listenerId = listenerId;
@@ -22,12 +22,12 @@ public class ListenerExecutionException extends NatsException {
         return listenerId;
     }
 
-    /** What the method threw, or why it was not called; the same as {@link #getCause()}, but never null. */
+    /** The method's exception, or the reason why it was not invoked; the same as {@link #getCause()}, but never null. */
     public Throwable getFailure() {
         return failure;
     }
 
-    /** Whether the message could not become the method's arguments, so that it will fail every time. */
+    /** Whether the message could not be converted to the method's arguments, and will therefore always fail. */
     public boolean isInvalidMessage() {
         return failure instanceof InvalidMessageException;
     }

@@ -4,7 +4,7 @@ import dev.natsbroker.spring.listener.method.ListenerMessage;
 import dev.natsbroker.spring.listener.method.ListenerMethod;
 import org.jspecify.annotations.Nullable;
 
-/** What a container calls for a message. Thread-safe if the listener's concurrency is above 1. */
+/** Callback that a container invokes for each message. Must be thread-safe if the listener's concurrency is above 1. */
 @FunctionalInterface
 public interface ListenerHandler {
     /**
@@ -15,12 +15,12 @@ public interface ListenerHandler {
     @Nullable
     Object handle(ListenerMessage message) throws Exception;
 
-    /** Whether callers can expect a reply; if not, they do not get error replies either. */
+    /** Whether requesters can expect a reply; if not, no error replies are sent either. */
     default boolean repliesToCallers() {
         return true;
     }
 
-    /** A handler that calls a method. */
+    /** Returns a handler that invokes the given method. */
     static ListenerHandler of(ListenerMethod method) {
         return new ListenerHandler() {
             @Override

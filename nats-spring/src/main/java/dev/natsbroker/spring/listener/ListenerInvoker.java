@@ -11,9 +11,9 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the handler of a listener, and interrupts it when its time is over or the listener is stopped. Thread-safe.
+ * Invokes a listener's handler, and interrupts it on timeout or when the listener stops. Thread-safe.
  *
- * <p>A handler's interrupt never outlives it: the thread goes on to the next message.
+ * <p>An interrupt never outlives the invocation, so the thread can continue with the next message.
  */
 public final class ListenerInvoker {
     private final String listenerId;
@@ -24,10 +24,10 @@ public final class ListenerInvoker {
     private final Set<CompletionStage<?>> results = ConcurrentHashMap.newKeySet();
 
     /**
-     * An invoker of {@code handler}.
+     * Creates an invoker for {@code handler}.
      *
-     * @param timeout how long handling a message may take, null for no limit
-     * @param interruptible whether {@link #interruptAll} has to know the threads, which costs a little for each message
+     * @param timeout the processing timeout per message, null for no limit
+     * @param interruptible whether {@link #interruptAll} must track the threads, which adds a small cost per message
      */
     public ListenerInvoker(
             String listenerId, ListenerHandler handler, @Nullable Duration timeout, boolean interruptible) {
@@ -40,8 +40,8 @@ public final class ListenerInvoker {
     /**
      * Calls the handler.
      *
-     * @return what it returned; a {@link CompletionStage} if that is one, or was a {@code Mono}: it fails when the time is over
-     * @throws ListenerTimeoutException if it took too long
+     * @return the handler's result; an asynchronous result, including a {@code Mono}, as a {@link CompletionStage} that fails on timeout
+     * @throws ListenerTimeoutException if the handler timed out
      */
     public @Nullable Object invoke(ListenerMessage message) throws Exception {
         if (!tracked) {
@@ -104,7 +104,7 @@ public final class ListenerInvoker {
         }
     }
 
-    // A future's own timer: completing it takes the timer out of its queue, so that long limits hold nothing.
+    // Uses a future's own timeout: completing the future dequeues the timer, so long timeouts retain no memory.
     private CompletableFuture<Void> timerOf(HandlerRun run) {
         CompletableFuture<Void> timer = new CompletableFuture<>();
         if (timeout != null) {
@@ -136,13 +136,13 @@ public final class ListenerInvoker {
         });
     }
 
-    /** Interrupts all handlers that run, and cancels what they have returned and is not there yet. */
+    /** Interrupts all running handlers and cancels their pending asynchronous results. */
     public void interruptAll() {
         runs.forEach(HandlerRun::interrupt);
         results.forEach(AsyncResults::cancel);
     }
 
-    /** Whether callers can expect a reply of this listener. */
+    /** Whether requesters can expect a reply from this listener. */
     public boolean repliesToCallers() {
         return handler.repliesToCallers();
     }

@@ -3,25 +3,23 @@ package dev.natsbroker.spring.listener;
 import io.nats.client.Message;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Watches the processing of messages, e.g. for metrics and traces. Called by the threads that run the handlers.
- */
+/** Observes message processing, e.g. for metrics and traces. Called by the threads that run the handlers. */
 @FunctionalInterface
 public interface ListenerObservation {
-    /** Watches nothing and costs nothing. */
+    /** A no-op observation. */
     ListenerObservation NONE = (container, source, message) -> Processing.NONE;
 
     /**
-     * A message is about to be handled.
+     * Called before a message is processed.
      *
-     * @param source the subject pattern or stream of the listener: never the message's own subject, so that there are few
-     * @param message what was received; of a batch its first
+     * @param source the listener's subject pattern or stream; never the message's own subject, to keep cardinality low
+     * @param message the received message, or the first message of a batch
      */
     Processing start(NatsListenerContainer container, String source, Message message);
 
     /** The processing of one message. {@link #stop} is called once, perhaps on another thread than {@link #enter}. */
     interface Processing {
-        /** Watches nothing. */
+        /** A no-op instance. */
         Processing NONE = new Processing() {
             @Override
             public Scope enter() {
@@ -35,14 +33,14 @@ public interface ListenerObservation {
         /** Makes the processing current for the calling thread until the scope is closed. */
         Scope enter();
 
-        /** The processing is over; {@code failure} is null if it went well. */
+        /** Called when processing has finished; {@code failure} is null on success. */
         void stop(@Nullable Throwable failure);
     }
 
     /** As long as it is open, the processing is current for the thread that opened it. */
     @FunctionalInterface
     interface Scope extends AutoCloseable {
-        /** Nothing to close. */
+        /** A no-op scope. */
         Scope NONE = () -> {};
 
         @Override

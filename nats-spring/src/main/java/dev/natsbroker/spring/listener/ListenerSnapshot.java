@@ -4,20 +4,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a listener is and has done, at one moment. Numbers count from the creation of its container.
+ * A snapshot of a listener's state and statistics. Counters start at the creation of its container.
  *
  * @param id the listener's id
  * @param kind {@code core}, {@code jetstream}, {@code kv} or {@code service}
  * @param connection name of its connection
- * @param sources what it receives from: subjects as written, or a stream and a consumer, or a bucket
- * @param state where it is in its life
- * @param paused whether it takes no messages for now
- * @param received messages that came to it
- * @param processed messages whose handler ended well
- * @param failed messages whose handler failed, or that could not become its arguments
+ * @param sources its message sources: subjects as declared, or a stream and a consumer, or a bucket
+ * @param state its lifecycle state
+ * @param paused whether it is paused
+ * @param received messages received
+ * @param processed messages whose handler succeeded
+ * @param failed messages whose handler failed, or that could not be converted to its arguments
  * @param inFlight messages being handled now
  * @param dropped messages that the client library dropped because the listener was too slow
- * @param lag messages that wait for it, null if that is not known
+ * @param lag messages pending for the listener, null if unknown
  */
 public record ListenerSnapshot(
         String id,

@@ -1,15 +1,15 @@
 package dev.natsbroker.spring.listener;
 
-/** Where the container of a listener is in its life. */
+/** The lifecycle state of a listener container. */
 public enum ListenerState {
     /** Not started, or stopped. */
     STOPPED,
-    /** Started, and waits for the connection or for the server's answers. */
+    /** Started, but waiting for the connection or for server responses. */
     STARTING,
     /** Receives messages, unless it is paused. */
     RUNNING,
-    /** Takes no more messages; handlers that run may end. */
+    /** Accepts no more messages; running handlers are allowed to finish. */
     STOPPING,
-    /** Could not be started; the log says why. Starting it again tries again. */
+    /** Failed to start; the reason is logged. It can be started again. */
     FAILED
 }

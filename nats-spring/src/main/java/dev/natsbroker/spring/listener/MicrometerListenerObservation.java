@@ -9,7 +9,7 @@ import io.micrometer.observation.ObservationRegistry;
 import io.nats.client.Message;
 import org.jspecify.annotations.Nullable;
 
-/** Observes the processing of messages with Micrometer; traces go on where the sender's left off. Thread-safe. */
+/** Observes the processing of messages with Micrometer; continues the sender's trace. Thread-safe. */
 public final class MicrometerListenerObservation implements ListenerObservation {
     private static final ProcessObservationConvention DEFAULTS = new DefaultProcessObservationConvention();
 
@@ -22,7 +22,7 @@ public final class MicrometerListenerObservation implements ListenerObservation 
         this.convention = convention;
     }
 
-    /** Observations in {@code registry}, with the default convention if {@code convention} is null; none if it is a no-op. */
+    /** Creates an observation for {@code registry}, with the default convention if {@code convention} is null; a no-op if the registry is a no-op. */
     public static ListenerObservation of(
             ObservationRegistry registry, @Nullable ProcessObservationConvention convention) {
         return registry.isNoop() ? ListenerObservation.NONE : new MicrometerListenerObservation(registry, convention);

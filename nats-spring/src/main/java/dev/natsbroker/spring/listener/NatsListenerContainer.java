@@ -5,22 +5,22 @@ import java.util.List;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Receives messages for one listener. It starts after the connections and stops before them; it starts also while the server is
- * away, and receives as soon as it is there.
+ * Receives messages for one listener. It starts after the connections and stops before them; it also starts while the server is unavailable,
+ * and begins receiving once connected.
  *
  * <p>Thread-safe.
  */
 public interface NatsListenerContainer extends SmartLifecycle {
-    /** Phase of all listeners: late to start, early to stop. The connections' is {@code Integer.MIN_VALUE / 2 + 1000}. */
+    /** The lifecycle phase of all listeners, which start late and stop early. The phase of connections is {@code Integer.MIN_VALUE / 2 + 1000}. */
     int PHASE = Integer.MAX_VALUE - 100;
 
     /** Id of the listener, unique in its registry. */
     String getId();
 
-    /** {@code core}, {@code jetstream}, {@code kv} or {@code service}. */
+    /** The kind of listener: {@code core}, {@code jetstream}, {@code kv} or {@code service}. */
     String getKind();
 
-    /** Owner of the connection that it receives from. */
+    /** The factory of the connection that this container uses. */
     NatsConnectionFactory getConnectionFactory();
 
     /** Name of the connection. */
@@ -28,22 +28,22 @@ public interface NatsListenerContainer extends SmartLifecycle {
         return getConnectionFactory().getName();
     }
 
-    /** What it receives from: subjects as written, or a stream and a consumer, or a bucket. */
+    /** The message sources: subjects as declared, a stream and a consumer, or a bucket. */
     List<String> getSources();
 
-    /** Where it is in its life. */
+    /** The lifecycle state. */
     ListenerState getState();
 
-    /** Takes no more messages until {@link #resume()}; the kind of listener says what becomes of those that arrive. */
+    /** Stops accepting messages until {@link #resume()}. What happens to messages published meanwhile depends on the kind of listener. */
     void pause();
 
-    /** Takes messages again. */
+    /** Resumes accepting messages. */
     void resume();
 
     /** Whether it was paused and not resumed since. */
     boolean isPaused();
 
-    /** What it is and has done. */
+    /** Returns a snapshot of the listener's state and statistics. */
     ListenerSnapshot getSnapshot();
 
     @Override

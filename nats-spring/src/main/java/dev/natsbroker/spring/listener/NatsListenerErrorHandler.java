@@ -4,18 +4,18 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.messaging.Message;
 
 /**
- * Decides what becomes of a message whose handler failed, or that could not become its arguments. Called on the thread that ran
- * the handler, or on the one that completed its result. Implementations are thread-safe.
+ * Error handler for messages whose handler failed, or that could not be converted to its arguments. Called on the thread that ran the handler,
+ * or on the one that completed its result. Implementations are thread-safe.
  */
 @FunctionalInterface
 public interface NatsListenerErrorHandler {
     /**
-     * Handles a failure. Throwing, be it the failure itself, means that it could not be handled: it is logged, and a caller that
-     * waits gets an error reply.
+     * Handles a failure. Throwing any exception, including the failure itself, marks it as unhandled: it is logged, and a waiting requester
+     * receives an error reply.
      *
-     * @param message what was received
-     * @param failure what went wrong; see {@link ListenerExecutionException#getFailure()}
-     * @return the reply for a caller that waits; null if there is none, then the caller gets an error reply
+     * @param message the received message
+     * @param failure the failure; see {@link ListenerExecutionException#getFailure()}
+     * @return the reply for a waiting requester, or null to send an error reply
      */
     @Nullable
     Object handleError(Message<?> message, ListenerExecutionException failure) throws Exception;

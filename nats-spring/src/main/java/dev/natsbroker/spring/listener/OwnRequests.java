@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What handlers ask of their own container and cannot wait for, done in that order on threads that can. Thread-safe. */
+/** Runs the lifecycle operations that handlers request on their own container and cannot wait for, in order and on other threads. Thread-safe. */
 final class OwnRequests {
     private static final Logger log = LoggerFactory.getLogger(OwnRequests.class);
 

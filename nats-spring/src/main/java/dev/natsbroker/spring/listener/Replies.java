@@ -13,7 +13,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends what listeners return to whoever asked, or to the subjects of {@code @SendTo}. Thread-safe. */
+/** Sends the return values of listeners to the requester, or to the {@code @SendTo} subjects. Thread-safe. */
 final class Replies {
     private static final Logger log = LoggerFactory.getLogger(Replies.class);
     private static final int BAD_REQUEST = 400;
@@ -55,7 +55,7 @@ final class Replies {
         connection.publish(subject, reply.headers(), reply.body());
     }
 
-    /** Tells whoever asked that it failed (ADR-32); tells nobody if nobody asked. */
+    /** Sends an error reply (ADR-32) if the message is a request. */
     void sendError(Connection connection, Message message, Throwable failure) {
         String replyTo = message.getReplyTo();
         if (replyTo != null) {

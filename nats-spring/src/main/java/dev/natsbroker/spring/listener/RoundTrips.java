@@ -12,8 +12,8 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * One after the other: the client library allows few pings without an answer at a time ({@code maxPingsOut}, 2 by default), and
- * drops the connection when there are more, e.g. because many listeners stop side by side, each with a flush.
+ * Serializes flushes. The client library allows only a few outstanding pings ({@code maxPingsOut}, 2 by default) and drops the connection if
+ * there are more, e.g. when many listeners stop in parallel and each one flushes.
  */
 public final class RoundTrips {
     private static final Map<Connection, Lock> LOCKS = Collections.synchronizedMap(new WeakHashMap<>());
@@ -21,10 +21,10 @@ public final class RoundTrips {
     private RoundTrips() {}
 
     /**
-     * Waits until the server has taken all that was sent so far.
+     * Waits until the server has processed everything sent so far.
      *
-     * @throws TimeoutException if its turn does not come within {@code limit}, the server has not answered within another, or the
-     *     connection is closed
+     * @throws TimeoutException if other flushes take longer than {@code limit}, the server does not respond within a further {@code limit}, or
+     *     the connection is closed
      */
     public static void flush(Connection connection, Duration limit) throws InterruptedException, TimeoutException {
         Lock turn = awaitTurn(connection, limit);
@@ -36,10 +36,10 @@ public final class RoundTrips {
     }
 
     /**
-     * Calls what contains a flush of this connection, when no other flush goes on.
+     * Runs a call that flushes this connection, once no other flush is in progress.
      *
-     * @throws TimeoutException if that is not so within {@code limit}: the server does not answer
-     * @throws Exception what the call throws
+     * @throws TimeoutException if other flushes take longer than {@code limit}, because the server does not respond
+     * @throws Exception any exception of the call
      */
     public static <T> T inTurn(Connection connection, Duration limit, Callable<T> call) throws Exception {
         Lock turn = awaitTurn(connection, limit);

@@ -37,12 +37,12 @@ final class Lease {
         return fencingToken;
     }
 
-    /** Whether the server cannot have given the lock to anybody else. */
+    /** Whether the lease is still certain to be exclusive. */
     boolean isValid() {
         return !lost && !released && endNanos - registry.nanoTime() > 0;
     }
 
-    /** Extends the lease; false if it is lost. A server that is away is asked again until the lease runs out. */
+    /** Renews the lease; returns false if it is lost. Retries an unavailable server until the lease expires. */
     boolean renew() {
         changing.lock();
         try {
@@ -65,7 +65,7 @@ final class Lease {
             revision = registry.bucket().update(name, holder, revision, registry.getLease());
             endNanos = end;
         } catch (RevisionMismatchException | BucketNotFoundException e) {
-            // a renewal whose answer was lost changed the revision too: the key tells whose it is
+            // a renewal whose response was lost also changed the revision: the key's value identifies the owner
             adopt(end);
         } catch (NatsException e) {
             log.warn("Cannot renew lock '{}'; trying again until its lease runs out: {}", name, e.getMessage());
@@ -89,7 +89,7 @@ final class Lease {
         }
     }
 
-    /** Gives the lock back; false if it was lost before. */
+    /** Releases the lock; returns false if it had already been lost. */
     boolean release() {
         changing.lock();
         try {
@@ -121,7 +121,7 @@ final class Lease {
         }
     }
 
-    /** The answer to the last renewal was lost, so the revision is not the one known. */
+    /** The response to the last renewal was lost, so the known revision is stale. */
     private boolean deleteOwn() {
         try {
             var entry = registry.bucket().getEntry(name);

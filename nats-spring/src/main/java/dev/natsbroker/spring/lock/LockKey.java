@@ -17,10 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The key of a lock on the server, whose existence is that somebody holds the lock. Used by the thread that holds the lock among
- * threads; the calls block.
- */
+/** The key that represents a lock on the server; it exists while the lock is held. Used by the thread that holds the local lock; calls block. */
 final class LockKey {
     private static final Logger log = LoggerFactory.getLogger(NatsLock.class);
 
@@ -32,7 +29,7 @@ final class LockKey {
         this.name = name;
     }
 
-    /** Creates the key; null if somebody else has it. */
+    /** Creates the key; returns null if another owner holds it. */
     @Nullable
     Lease create() {
         Lease created = tryCreate();
@@ -58,11 +55,11 @@ final class LockKey {
     }
 
     /**
-     * Removes a key that this registry has left behind, and returns whether the lock may be free now. A request to create the key may
-     * reach the server after its caller has given up, and one to delete it may get lost.
+     * Removes a key that this registry has left behind, and returns whether the lock may be free now. A create request may reach the server
+     * after its caller has timed out, and a delete request may be lost.
      *
-     * <p>The caller holds the lock among threads and has no lease, so nobody holds a key that names this registry. Remembering the failed
-     * attempts here would not do: the registry forgets a lock that nobody refers to.
+     * <p>The caller holds the local lock and has no lease, so a key that names this registry has no holder. Tracking failed attempts here
+     * would not work, because the registry evicts unreferenced locks.
      */
     private boolean removeAbandoned() {
         BucketEntry<String> entry = registry.bucket().getEntry(name);
@@ -91,7 +88,7 @@ final class LockKey {
     }
 
     /**
-     * Tries whenever the key is gone, and once per lease; whether an attempt succeeded in time.
+     * Retries whenever the key is removed, and once per lease period; returns whether an attempt succeeded in time.
      *
      * @param start when the waiting began, as of {@link System#nanoTime}
      */

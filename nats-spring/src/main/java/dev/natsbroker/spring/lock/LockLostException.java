@@ -2,13 +2,13 @@ package dev.natsbroker.spring.lock;
 
 import dev.natsbroker.spring.NatsException;
 
-/** The lease of a lock ran out, or somebody took the lock, while it was thought to be held: others may have worked too. */
+/** Thrown when a lock's lease expired, or another owner took the lock, while it was assumed to be held. Other processes may have run concurrently. */
 public class LockLostException extends NatsException {
     private static final long serialVersionUID = 1L;
 
     private final String lock;
 
-    /** A lock that was lost. */
+    /** Creates an exception for the given lock and fencing token. */
     public LockLostException(String lock, long fencingToken) {
         super("Lock '" + lock + "' with fencing token " + fencingToken
                 + " was lost before it was released: its lease could not be renewed in time, or it was taken away. Another"

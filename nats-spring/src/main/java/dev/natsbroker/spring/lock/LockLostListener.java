@@ -1,8 +1,8 @@
 package dev.natsbroker.spring.lock;
 
-/** Told once of each lock that is lost while it is held, on a thread of the registry, which it may block. */
+/** Listener that is notified once for each lock lost while held. Called on a registry thread; it may block. */
 @FunctionalInterface
 public interface LockLostListener {
-    /** The lock is lost: what it protects must stop. */
+    /** Called when the lock is lost; the work that it protects must stop. */
     void lockLost(String lock, long fencingToken);
 }

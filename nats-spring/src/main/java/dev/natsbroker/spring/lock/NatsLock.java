@@ -9,8 +9,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock across processes; see {@link NatsLockRegistry} for what it guarantees. Reentrant for its thread. While it waits it is
- * told by the server when the lock becomes free, and looks itself once per lease.
+ * A reentrant distributed lock; see {@link NatsLockRegistry} for its guarantees. A waiting thread is notified by the server when
+ * the lock is released, and also polls once per lease period.
  *
  * <pre>{@code
  * try (NatsLock.Held held = registry.obtain("invoices").acquire()) {
@@ -34,9 +34,9 @@ public final class NatsLock implements Lock {
         this.key = new LockKey(registry, name);
     }
 
-    /** The lock while it is held, for try-with-resources. */
+    /** Handle for a held lock, for use with try-with-resources. */
     public interface Held extends AutoCloseable {
-        /** Number of this acquisition, greater than those of all earlier ones in the bucket. */
+        /** The fencing token of this acquisition, greater than all earlier tokens in the bucket. */
         long fencingToken();
 
         /** Whether it is still held. */
@@ -56,27 +56,25 @@ public final class NatsLock implements Lock {
         return name;
     }
 
-    /** Waits for the lock as long as it takes, or until interrupted; see {@link #lockInterruptibly()}. */
+    /** Acquires the lock, waiting indefinitely unless interrupted; see {@link #lockInterruptibly()}. */
     public Held acquire() throws InterruptedException {
         lockInterruptibly();
         return new HeldLock(fencingToken());
     }
 
-    /** Waits for the lock for some time at most; null if it was not to be had. */
+    /** Acquires the lock, waiting up to the given time; returns null on timeout. */
     public @Nullable Held acquire(Duration waitAtMost) throws InterruptedException {
         return tryLock(waitAtMost.toNanos(), TimeUnit.NANOSECONDS) ? new HeldLock(fencingToken()) : null;
     }
 
-    /**
-     * Whether this JVM holds the lock, by any thread, and its lease has not run out. Does not ask the server.
-     */
+    /** Whether this JVM holds the lock, by any thread, and its lease has not expired. Does not contact the server. */
     public boolean isHeld() {
         Lease current = lease;
         return current != null && current.isValid();
     }
 
     /**
-     * Number of the acquisition that holds.
+     * Returns the fencing token of the current acquisition.
      *
      * @throws LockLostException if it was lost
      * @throws IllegalMonitorStateException if the current thread does not hold it
@@ -89,7 +87,7 @@ public final class NatsLock implements Lock {
         return current.fencingToken();
     }
 
-    /** Waits for the lock as long as it takes; an interrupt is kept for later. Errors are those of {@link #lockInterruptibly}. */
+    /** Acquires the lock, waiting indefinitely; the interrupt status is preserved. Errors are those of {@link #lockInterruptibly}. */
     @Override
     public void lock() {
         boolean interrupted = false;
@@ -107,10 +105,10 @@ public final class NatsLock implements Lock {
     }
 
     /**
-     * Waits for the lock as long as it takes.
+     * Acquires the lock, waiting indefinitely unless interrupted.
      *
      * @throws LockLostException if the thread holds it already, but has lost it
-     * @throws NatsException if the server cannot be asked; whoever wants to wait for the server tries again
+     * @throws NatsException if the server is unreachable; to wait for the server, call again
      */
     @Override
     public void lockInterruptibly() throws InterruptedException {
@@ -148,7 +146,7 @@ public final class NatsLock implements Lock {
         boolean run();
     }
 
-    /** With the lock among threads in hand, gets the one among processes; gives the former back if that fails. */
+    /** With the local lock held, acquires the distributed lock; releases the local lock if that fails. */
     private boolean completeLocal(Attempt attempt) {
         boolean locked = false;
         try {
@@ -172,9 +170,9 @@ public final class NatsLock implements Lock {
     }
 
     /**
-     * Gives the lock back. If the server is away the key stays until its lease runs out, and this does not fail.
+     * Releases the lock. If the server is unavailable, this does not fail, and the key remains until its lease expires.
      *
-     * @throws LockLostException if it was lost before; it is given back all the same
+     * @throws LockLostException if the lock had been lost; it is released anyway
      * @throws IllegalMonitorStateException if the current thread does not hold it
      */
     @Override

@@ -25,24 +25,23 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.util.Assert;
 
 /**
- * Gives locks that exclude each other across all processes which use the same bucket.
+ * Registry of distributed locks that are mutually exclusive across all processes using the same bucket.
  *
- * <p><b>What is guaranteed.</b> A lock is a key that only its holder creates, renews and deletes, each on the condition of the
- * last revision: the server never has two holders of a lock at a time. The key has a time to live, the lease, and is renewed
- * each third of it. If the holder cannot renew (server away, process dead or paused), the lease runs out and others can get the
- * lock. The holder counts its lease from before it asked, so by clocks of equal speed it knows of the loss first:
- * {@link NatsLock#isHeld()} turns false, the listener is notified and {@link NatsLock#unlock()} throws.
+ * <p><b>Guarantees.</b> A lock is a key that only its holder creates, renews and deletes, each time conditional on the last revision, so the
+ * server never sees two holders at once. The key's time to live is the lease, which is renewed after every third of its duration. If the
+ * holder cannot renew it (server unavailable, process dead or paused), the lease expires and others can acquire the lock. The holder measures
+ * its lease from before it sent the request, so with equal clock rates it detects the loss first: {@link NatsLock#isHeld()} returns false, the
+ * listener is notified and {@link NatsLock#unlock()} throws.
  *
- * <p><b>What is not.</b> No lease can stop a process that was paused at the wrong moment: between a check of {@code isHeld()} and
- * a write, the lock may go to another. Therefore each acquisition has a fencing token, greater than all before it for this
- * bucket: what the lock protects must refuse a token smaller than the greatest it has seen. A bucket in memory, or one that was
- * deleted, forgets its locks and begins tokens again. Locks are not fair.
+ * <p><b>Limitations.</b> No lease can stop a process that was paused at the wrong moment: between a check of {@code isHeld()} and a write,
+ * another process may acquire the lock. Each acquisition therefore has a fencing token, greater than all earlier tokens of the bucket; the
+ * protected resource must reject a token lower than the highest it has seen. An in-memory bucket, or a deleted one, loses its locks and
+ * restarts its tokens. Locks are not fair.
  *
- * <p>Within a JVM a lock is reentrant for its thread. Thread-safe. Closing the registry stops renewals: what is held then runs
- * out with its lease.
+ * <p>Within a JVM, locks are reentrant. Thread-safe. Closing the registry stops renewals, so held locks expire with their lease.
  */
 public final class NatsLockRegistry implements DisposableBean, AutoCloseable {
-    /** Bucket that locks live in by default. */
+    /** Name of the default bucket. */
     public static final String DEFAULT_BUCKET = "locks";
 
     private static final Logger log = LoggerFactory.getLogger(NatsLockRegistry.class);
@@ -60,18 +59,18 @@ public final class NatsLockRegistry implements DisposableBean, AutoCloseable {
     private final Map<String, WeakReference<NatsLock>> locks = new ConcurrentHashMap<>();
     private final ReferenceQueue<NatsLock> unused = new ReferenceQueue<>();
 
-    /** A registry with the default bucket, which it makes with the first lock if it is missing. */
+    /** Creates a registry with the default bucket, which is created on the first acquisition if missing. */
     public NatsLockRegistry(KeyValueOperations keyValue, Duration lease) {
         this(keyValue, DEFAULT_BUCKET, lease, (lock, token) -> {});
     }
 
     /**
-     * A registry.
+     * Creates a registry with the given bucket.
      *
-     * @param bucketName the bucket, which is made with the first lock if it is missing; one that exists needs a history of 1 and
-     *     a limit marker
-     * @param lease after which time without renewal others get a lock; whole seconds, at least 3
-     * @param listener told of locks that are lost
+     * @param bucketName the bucket, which is created on the first acquisition if missing; an existing bucket needs a history of 1 and a limit
+     *     marker
+     * @param lease the time after which a lock that is not renewed expires; whole seconds, at least 3
+     * @param listener notified of lost locks
      */
     public NatsLockRegistry(KeyValueOperations keyValue, String bucketName, Duration lease, LockLostListener listener) {
         this(keyValue, bucketName, lease, listener, System::nanoTime);
@@ -110,7 +109,7 @@ public final class NatsLockRegistry implements DisposableBean, AutoCloseable {
     }
 
     /**
-     * The lock of this name; the same object for the same name as long as anybody has it.
+     * Returns the lock with the given name; the same instance is returned as long as it is referenced.
      *
      * @param name any key of a bucket: A-Z, a-z, 0-9, '-', '/', '_', '=' and single dots between them
      */
@@ -129,7 +128,7 @@ public final class NatsLockRegistry implements DisposableBean, AutoCloseable {
         return new WeakReference<>(new NatsLock(this, name), unused);
     }
 
-    /** Locks that nobody has any more; those that are held are in {@link #held}. */
+    /** Evicts unreferenced locks; held locks are referenced by {@link #held}. */
     private void forgetUnused() {
         Reference<? extends NatsLock> gone = unused.poll();
         if (gone != null) {
@@ -140,12 +139,12 @@ public final class NatsLockRegistry implements DisposableBean, AutoCloseable {
         }
     }
 
-    /** Id of this registry in the values of its locks. */
+    /** The id of this registry, stored in the values of its locks. */
     public String getOwner() {
         return owner;
     }
 
-    /** The time without renewal after which others get a lock. */
+    /** The time after which a lock that is not renewed expires. */
     public Duration getLease() {
         return lease;
     }
@@ -158,7 +157,7 @@ public final class NatsLockRegistry implements DisposableBean, AutoCloseable {
         return nanoTime.getAsLong();
     }
 
-    /** Deletes the key of a lock with a marker that goes away, so that the markers of many locks do not pile up. */
+    /** Deletes a lock's key with an expiring marker, so that markers do not accumulate. */
     void delete(String name, long revision) {
         bucket.purge(name, revision, MARKER);
     }
@@ -183,7 +182,7 @@ public final class NatsLockRegistry implements DisposableBean, AutoCloseable {
         held.remove(lock, oldLease);
     }
 
-    /** Renews what is held; each in a thread of its own, so that one which waits for the server delays no other. */
+    /** Renews the held locks, each on its own thread, so that one blocked renewal does not delay the others. */
     void renewHeld() {
         held.forEach((lock, current) -> workers.execute(() -> renew(lock, current)));
     }

@@ -18,9 +18,7 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads an object's chunks as they are needed, a few ahead, and compares size and digest at the end (ADR-20). Not thread-safe.
- */
+/** Reads an object's chunks on demand, prefetching a few, and verifies size and digest at the end (ADR-20). Not thread-safe. */
 final class ChunkInputStream extends InputStream {
     private static final int CHUNKS_AHEAD = 16;
     private static final byte[] NONE = {};
@@ -88,7 +86,7 @@ final class ChunkInputStream extends InputStream {
         return chunk.length - position;
     }
 
-    /** Gets the next chunk if nothing is left; false at the end. */
+    /** Fetches the next chunk if the current one is exhausted; returns false at the end. */
     private boolean fill() throws IOException {
         if (closed) {
             throw new IOException("The stream of object '" + info.getObjectName() + "' is closed");

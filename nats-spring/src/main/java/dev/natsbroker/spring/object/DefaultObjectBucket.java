@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.io.Resource;
 import org.springframework.core.io.WritableResource;
 
-/** Objects by way of the client library. Immutable. */
+/** Default {@link ObjectBucket}, backed by the client library. Immutable. */
 final class DefaultObjectBucket implements ObjectBucket {
     private final ObjectStoreTemplate template;
     private final String name;
@@ -185,7 +185,7 @@ final class DefaultObjectBucket implements ObjectBucket {
         return call("read the status", ObjectStore::getStatus);
     }
 
-    /** The object itself, or what a link leads to; null if there is none. */
+    /** Returns the object, following links; null if there is none. */
     @Nullable
     ObjectInfo resolve(String objectName) {
         ObjectInfo info = info(objectName);
@@ -201,7 +201,7 @@ final class DefaultObjectBucket implements ObjectBucket {
         return template.bucket(link.getBucket()).info(linked);
     }
 
-    /** Content of what {@link #resolve} gave. */
+    /** Opens the content of an object returned by {@link #resolve}. */
     InputStream open(ObjectInfo info) throws IOException {
         BucketTarget target = template.target(info.getBucket());
         return new ChunkInputStream(target, info);

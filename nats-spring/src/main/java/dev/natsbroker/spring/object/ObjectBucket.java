@@ -13,47 +13,44 @@ import org.springframework.core.io.Resource;
 import org.springframework.core.io.WritableResource;
 
 /**
- * The objects of one store: named contents of any size, kept in chunks. Thread-safe; calls block for the server's answer and
- * throw a {@link NatsException} which names store and object.
+ * An object store bucket: named objects of any size, stored in chunks. Thread-safe; calls block until the server responds and throw a
+ * {@link NatsException} that names the store and object.
  */
 public interface ObjectBucket {
     /** Name of the store. */
     String getName();
 
-    /**
-     * Puts the content of a resource, in place of what had the name before. Who reads meanwhile gets the old object or an error,
-     * never a mixture.
-     */
+    /** Stores the content of a resource, replacing any object of that name. Concurrent readers get the old object or an error, never a mixture. */
     ObjectInfo put(String objectName, Resource content);
 
-    /** Puts all that comes out of a stream, and closes it; see {@link #put(String, Resource)}. */
+    /** Stores the content of an input stream, and closes the stream; see {@link #put(String, Resource)}. */
     ObjectInfo put(String objectName, InputStream content);
 
-    /** Puts bytes; see {@link #put(String, Resource)}. */
+    /** Stores a byte array; see {@link #put(String, Resource)}. */
     ObjectInfo put(String objectName, byte[] content);
 
-    /** Puts all that comes out of a stream with a description, headers, metadata or another chunk size, and closes it. */
+    /** Stores the content of an input stream with a description, headers, metadata or a custom chunk size, and closes the stream. */
     ObjectInfo put(ObjectMeta meta, InputStream content);
 
     /**
-     * The object as a resource, whether there is one or not (ask {@link Resource#exists()}). Its streams read chunk by chunk and
-     * fail with a {@link DamagedObjectException} at the end if the digest is wrong. Follows links. What is written to it
-     * replaces the object when the stream is closed.
+     * Returns the object as a resource, which may not exist (see {@link Resource#exists()}). Its input streams read chunk by chunk and fail at
+     * the end with a {@link DamagedObjectException} if the digest does not match. Follows links. Written content replaces the object when the
+     * output stream is closed.
      */
     WritableResource get(String objectName);
 
-    /** What is known of an object, null if there is none. */
+    /** Returns an object's metadata; null if the object does not exist. */
     @Nullable
     ObjectInfo info(String objectName);
 
-    /** All objects that are not deleted, links too. */
+    /** Lists all objects that are not deleted, including links. */
     List<ObjectInfo> list();
 
-    /** Deletes an object; returns whether there was one. */
+    /** Deletes an object; returns whether it existed. */
     boolean delete(String objectName);
 
     /**
-     * Gives an object another name; its content is not moved.
+     * Renames an object; its content is not moved.
      *
      * @throws ObjectNotFoundException if there is none
      * @throws ObjectExistsException if the new name is taken
@@ -64,22 +61,22 @@ public interface ObjectBucket {
     ObjectInfo updateMeta(String objectName, ObjectMeta meta);
 
     /**
-     * Makes {@code linkName} stand for another object, of this store or another.
+     * Creates {@code linkName} as a link to an object in this store or another.
      *
-     * @throws ObjectExistsException if the name is taken by an object that is no link
+     * @throws ObjectExistsException if the name is taken by an object that is not a link
      */
     ObjectInfo link(String linkName, ObjectInfo target);
 
-    /** Makes {@code linkName} stand for a whole store; such a link has no content. */
+    /** Creates {@code linkName} as a link to a whole store; such a link has no content. */
     ObjectInfo linkBucket(String linkName, String targetBucket);
 
     /**
-     * Delivers what is known of each object, then each change, deletions too, one at a time, until the handle is closed.
-     * Goes on after the last change when the connection or the server was away.
+     * Delivers the metadata of each object and then every change, including deletions, one at a time until the handle is closed. Resumes after
+     * the last change following a connection loss or server outage.
      */
     ObjectWatch watch(Consumer<ObjectInfo> watcher, ObjectStoreWatchOption... options);
 
-    /** Closes the store for changes, for good. */
+    /** Seals the store, which makes it permanently read-only. */
     ObjectStoreStatus seal();
 
     /** Size and configuration of the store. */

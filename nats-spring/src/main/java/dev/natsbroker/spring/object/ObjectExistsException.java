@@ -3,11 +3,11 @@ package dev.natsbroker.spring.object;
 import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
-/** An object was to be renamed or linked to a name that another object has. */
+/** Thrown when the name for a renamed object or a link is already in use. */
 public class ObjectExistsException extends NatsException {
     private static final long serialVersionUID = 1L;
 
-    /** A name that is taken. */
+    /** Creates an exception for the name that is in use. */
     public ObjectExistsException(String bucket, String objectName, @Nullable Throwable cause) {
         super(
                 "Object store '" + bucket + "' has an object '" + objectName

@@ -2,14 +2,14 @@ package dev.natsbroker.spring.object;
 
 import dev.natsbroker.spring.NatsException;
 
-/** There is no object of this name, or it was deleted. */
+/** Thrown when an object does not exist or was deleted. */
 public class ObjectNotFoundException extends NatsException {
     private static final long serialVersionUID = 1L;
 
     private final String bucket;
     private final String objectName;
 
-    /** An object that is missing. */
+    /** Creates an exception for the missing object. */
     public ObjectNotFoundException(String bucket, String objectName) {
         super("There is no object '" + objectName + "' in object store '" + bucket + "'");
         this.bucket = bucket;

@@ -15,7 +15,7 @@ import org.springframework.core.io.Resource;
 import org.springframework.core.io.WritableResource;
 import org.springframework.util.StringUtils;
 
-/** An object. Each call looks it up again. */
+/** A Spring resource for an object. Each call looks up the object again. */
 final class ObjectResource extends AbstractResource implements WritableResource {
     private final DefaultObjectBucket bucket;
     private final String objectName;
@@ -25,7 +25,7 @@ final class ObjectResource extends AbstractResource implements WritableResource 
         this.objectName = objectName;
     }
 
-    /** Whether there is such an object; fails rather than say no when the server cannot be asked. */
+    /** Whether the object exists; throws instead of returning false if the server is unreachable. */
     @Override
     public boolean exists() {
         return bucket.resolve(objectName) != null;

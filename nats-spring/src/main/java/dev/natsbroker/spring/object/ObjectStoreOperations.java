@@ -5,23 +5,23 @@ import io.nats.client.api.ObjectStoreConfiguration;
 import io.nats.client.api.ObjectStoreStatus;
 import java.util.List;
 
-/** Object stores, and their administration. Thread-safe; calls block for the server's answer. */
+/** Operations for accessing and managing object stores. Thread-safe; calls block until the server responds. */
 public interface ObjectStoreOperations {
     /**
-     * The objects of a store. Does not talk to the server: whether the store exists shows with the first call.
+     * Returns the object store with the given name. Does not contact the server: a missing store is detected by the first operation.
      *
-     * @throws NatsException if a store cannot have this name
+     * @throws NatsException if the name is not a valid store name
      */
     ObjectBucket bucket(String name);
 
     /**
-     * Makes the store, or changes it to this configuration.
+     * Creates the store, or updates it to the given configuration.
      *
-     * @throws NatsException if the server refuses, e.g. because what differs cannot be changed
+     * @throws NatsException if the server rejects the request, e.g. because an immutable setting differs
      */
     ObjectStoreStatus createOrUpdate(ObjectStoreConfiguration configuration);
 
-    /** Deletes a store and all that is in it; returns whether there was one. */
+    /** Deletes a store and its contents; returns whether it existed. */
     boolean deleteBucket(String name);
 
     /** Names of the account's object stores. */

@@ -11,9 +11,9 @@ import org.springframework.core.io.Resource;
 import org.springframework.core.io.ResourceLoader;
 
 /**
- * Resolves {@code nats-object://bucket/name} wherever Spring resolves resources. As a bean (of a static method) it registers
- * itself with the context before other beans are made, so that {@code @Value} finds it too. The template is asked for with the
- * first such resource; nothing connects before the resource is used.
+ * Resolves {@code nats-object://bucket/name} wherever Spring resolves resources. Declared as a bean (by a static method), it registers itself
+ * with the context before other beans are created, so that it also works in {@code @Value}. The template is obtained for the first such
+ * resource; no connection is made until the resource is used.
  */
 public final class ObjectStoreProtocolResolver
         implements ProtocolResolver, ResourceLoaderAware, BeanFactoryPostProcessor {
@@ -24,7 +24,7 @@ public final class ObjectStoreProtocolResolver
 
     private final Supplier<? extends ObjectStoreOperations> stores;
 
-    /** A resolver that asks for the template when it is needed. */
+    /** Creates a resolver that obtains the template lazily. */
     public ObjectStoreProtocolResolver(Supplier<? extends ObjectStoreOperations> stores) {
         this.stores = stores;
     }
@@ -38,11 +38,11 @@ public final class ObjectStoreProtocolResolver
 
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beanFactory) {
-        // only to be made early
+        // implemented only to be instantiated early
     }
 
     /**
-     * The object at the location, whether there is one or not; null if the location has another scheme.
+     * Returns the resource for the location, which may not exist; null if the location has another scheme.
      *
      * @throws IllegalArgumentException if the location lacks the store or the object
      */

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** {@link ObjectStoreOperations} on a connection. Thread-safe. */
+/** Template that implements {@link ObjectStoreOperations} on one connection. Thread-safe. */
 public final class ObjectStoreTemplate implements ObjectStoreOperations {
     private static final Pattern BUCKET = Pattern.compile("[A-Za-z0-9_-]+");
     private static final String KIND = "object store";
@@ -27,12 +27,12 @@ public final class ObjectStoreTemplate implements ObjectStoreOperations {
     private final NatsConnectionFactory connections;
     private final @Nullable ObjectStoreOptions options;
 
-    /** A template with the default API of JetStream. */
+    /** Creates a template with the default JetStream API prefix. */
     public ObjectStoreTemplate(NatsConnectionFactory connections) {
         this(connections, null);
     }
 
-    /** A template with a prefix or domain of JetStream's API. */
+    /** Creates a template with a custom JetStream API prefix or domain. */
     public ObjectStoreTemplate(NatsConnectionFactory connections, @Nullable ObjectStoreOptions options) {
         this.connections = connections;
         this.options = options;
@@ -49,7 +49,7 @@ public final class ObjectStoreTemplate implements ObjectStoreOperations {
         return target.call("create or update", () -> createOrUpdate(target, configuration));
     }
 
-    /** The client library only creates object stores. */
+    /** The client library can create object stores, but not update them. */
     private ObjectStoreStatus createOrUpdate(BucketTarget target, ObjectStoreConfiguration configuration)
             throws IOException, JetStreamApiException {
         try {

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/** What is put: fills whole chunks (the client library makes one of each read), and remembers if it failed itself. */
+/** Wraps the content to store. Fills whole chunks, since the client library creates one chunk per read, and records whether the source failed. */
 final class SourceStream extends FilterInputStream {
     private @Nullable IOException failure;
 

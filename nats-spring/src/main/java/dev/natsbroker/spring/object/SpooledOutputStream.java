@@ -8,8 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Keeps what is written in a temporary file and puts it when it is closed, so that an object is never half written and its size
- * does not matter. If writing failed nothing is put. Not thread-safe.
+ * Buffers the output in a temporary file and stores it on close, so that an object of any size is never partially written. Nothing is stored
+ * if a write failed. Not thread-safe.
  */
 final class SpooledOutputStream extends FilterOutputStream {
     private final ObjectBucket bucket;

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** Reads what is known of a store's objects, all or nothing. */
+/** Reads the metadata of all objects in a store, or fails. */
 record StoreSnapshot(SnapshotCollector<ObjectInfo> collector) implements ObjectStoreWatcher {
     static List<ObjectInfo> read(ObjectStore store, Duration timeout)
             throws IOException, JetStreamApiException, InterruptedException {

@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Watches the objects of a store. Callbacks may fail, and may close the watch.
  *
- * <p>Design note: the client library's own watch cannot begin at a given change, so the messages about objects (ADR-20) are read here.
+ * <p>Design note: the client library's own watch cannot start at a given sequence, so this class reads the object metadata messages (ADR-20)
+ * itself.
  */
 final class StoreWatch extends ResumingWatch implements ObjectWatch {
     private static final Logger log = LoggerFactory.getLogger(StoreWatch.class);

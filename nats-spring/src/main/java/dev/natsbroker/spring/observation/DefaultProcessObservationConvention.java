@@ -4,7 +4,7 @@ import dev.natsbroker.spring.observation.NatsObservation.HighCardinalityKey;
 import dev.natsbroker.spring.observation.NatsObservation.LowCardinalityKey;
 import io.micrometer.common.KeyValues;
 
-/** Names and keys of the observations of messages that are handled, as {@link NatsObservation} lists them. */
+/** Observation names and key values for processed messages, as documented in {@link NatsObservation}. */
 public class DefaultProcessObservationConvention implements ProcessObservationConvention {
     @Override
     public String getName() {

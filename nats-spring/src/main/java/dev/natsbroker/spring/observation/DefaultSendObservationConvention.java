@@ -5,7 +5,7 @@ import dev.natsbroker.spring.observation.NatsObservation.LowCardinalityKey;
 import io.micrometer.common.KeyValue;
 import io.micrometer.common.KeyValues;
 
-/** Names and keys of the observations of messages that are sent, as {@link NatsObservation} lists them. */
+/** Observation names and key values for sent messages, as documented in {@link NatsObservation}. */
 public class DefaultSendObservationConvention implements SendObservationConvention {
     @Override
     public String getContextualName(SendContext context) {

@@ -10,7 +10,7 @@ public enum NatsObservation implements ObservationDocumentation {
     /** A message is published, to core NATS or to a stream. */
     PUBLISH("nats.publish", "publish", DefaultSendObservationConvention.class),
 
-    /** A request is sent, until its reply is there. */
+    /** A request is sent; lasts until its reply arrives. */
     REQUEST("nats.request", "request", DefaultSendObservationConvention.class),
 
     /** A listener handles a message, or a batch of them. */
@@ -35,7 +35,7 @@ public enum NatsObservation implements ObservationDocumentation {
         return observationName;
     }
 
-    /** What is done, as a word: {@code publish}, {@code request} or {@code process}. */
+    /** The operation name: {@code publish}, {@code request} or {@code process}. */
     public String getOperation() {
         return operation;
     }
@@ -55,15 +55,15 @@ public enum NatsObservation implements ObservationDocumentation {
         return HighCardinalityKey.values();
     }
 
-    /** Keys with few values. */
+    /** Low-cardinality key names. */
     public enum LowCardinalityKey implements KeyName {
         /** Always {@code nats}. */
         SYSTEM("messaging.system"),
 
-        /** What is done: {@code publish}, {@code request} or {@code process}. */
+        /** The operation name: {@code publish}, {@code request} or {@code process}. */
         OPERATION("messaging.operation.name"),
 
-        /** Pattern of the subject, never an inbox or a subject with ids in it; {@code none} when a subject is sent to without a pattern. */
+        /** The subject pattern, never an inbox or a subject containing ids; {@code none} when sending without a pattern. */
         DESTINATION_TEMPLATE("messaging.destination.template"),
 
         /** Name of the connection among those of the application. */
@@ -84,7 +84,7 @@ public enum NatsObservation implements ObservationDocumentation {
         }
     }
 
-    /** Keys with as many values as there are subjects. */
+    /** High-cardinality key names, with one value per subject. */
     public enum HighCardinalityKey implements KeyName {
         /** The subject. */
         DESTINATION("messaging.destination.name");

@@ -5,14 +5,17 @@ import io.micrometer.observation.transport.ReceiverContext;
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
 
-/** What is known of a message that a listener handles; of the first one, for a batch. Tracing takes its context from the headers. */
+/**
+ * Observation context for a message that a listener processes, or for the first message of a batch. The trace context is extracted from the
+ * headers.
+ */
 public final class ProcessContext extends ReceiverContext<Message> {
     private final String connection;
     private final String listener;
     private final String template;
     private final Message message;
 
-    /** The context of {@code message} in the listener with this id. */
+    /** Creates the context for {@code message} in the listener with this id. */
     public ProcessContext(String connection, String listener, String template, Message message) {
         super(
                 (carrier, key) -> {

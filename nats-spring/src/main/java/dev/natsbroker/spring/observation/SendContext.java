@@ -4,14 +4,14 @@ import io.micrometer.observation.transport.Kind;
 import io.micrometer.observation.transport.SenderContext;
 import io.nats.client.impl.Headers;
 
-/** What is known of a message that is sent. Tracing puts its context into the headers. */
+/** Observation context for a message being sent. The trace context is injected into the headers. */
 public final class SendContext extends SenderContext<Headers> {
     private final NatsObservation observation;
     private final String connection;
     private final String subject;
     private final String template;
 
-    /** The context of a message with these {@code headers}, which tracing adds to. */
+    /** Creates the context for a message with the given {@code headers}, to which tracing adds its own. */
     public SendContext(
             NatsObservation observation, String connection, String subject, String template, Headers headers) {
         super(
@@ -44,7 +44,7 @@ public final class SendContext extends SenderContext<Headers> {
         return subject;
     }
 
-    /** The pattern that the subject was made from; see {@link NatsObservation.LowCardinalityKey#DESTINATION_TEMPLATE}. */
+    /** The pattern that the subject was expanded from; see {@link NatsObservation.LowCardinalityKey#DESTINATION_TEMPLATE}. */
     public String getTemplate() {
         return template;
     }

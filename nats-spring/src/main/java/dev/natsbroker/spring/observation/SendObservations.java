@@ -6,9 +6,9 @@ import io.micrometer.observation.ObservationRegistry;
 import io.nats.client.impl.Headers;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the observations of what one connection sends. Thread-safe. */
+/** Creates the observations for messages sent on one connection. Thread-safe. */
 public final class SendObservations {
-    /** Observes nothing. */
+    /** A no-op instance. */
     public static final SendObservations NONE = new SendObservations(ObservationRegistry.NOOP, null, "");
 
     private static final SendObservationConvention DEFAULTS = new DefaultSendObservationConvention();
@@ -18,7 +18,7 @@ public final class SendObservations {
     private final @Nullable SendObservationConvention convention;
     private final String connection;
 
-    /** Observations in {@code registry}, with the default convention if {@code convention} is null. */
+    /** Creates observations in {@code registry}, with the default convention if {@code convention} is null. */
     public SendObservations(
             ObservationRegistry registry, @Nullable SendObservationConvention convention, String connection) {
         this.registry = registry;
@@ -26,16 +26,15 @@ public final class SendObservations {
         this.connection = connection;
     }
 
-    /** Whether nobody observes: callers then need not make headers for the trace. */
+    /** Whether observations are disabled, in which case callers need not create headers for tracing. */
     public boolean isNoop() {
         return registry.isNoop();
     }
 
     /**
-     * An observation that is not started yet.
+     * Creates an observation without starting it.
      *
-     * @param template pattern of the subject; null if there is none: a subject may have an id in any of its tokens, so that it is no
-     *     value for a tag
+     * @param template pattern of the subject; null if there is none: the subject itself may contain ids, so it is not suitable as a tag value
      * @param headers headers of the message, to which tracing adds its own
      */
     public Observation of(NatsObservation kind, String subject, @Nullable String template, Headers headers) {

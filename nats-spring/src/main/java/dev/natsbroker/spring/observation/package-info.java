@@ -1,4 +1,4 @@
-/** Micrometer observations of what is sent and received, with trace context in the headers. */
+/** Micrometer observations of sent and received messages, with trace context in the headers. */
 @NullMarked
 package dev.natsbroker.spring.observation;
 

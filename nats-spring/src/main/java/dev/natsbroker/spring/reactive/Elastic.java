@@ -5,11 +5,11 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Blocking calls on the bounded elastic scheduler. */
+/** Runs blocking calls on the bounded elastic scheduler. */
 final class Elastic {
     private Elastic() {}
 
-    /** What the call returns; empty if that is null. */
+    /** Emits the call's result; empty if it is null. */
     static <R> Mono<R> call(Callable<? extends @Nullable R> call) {
         return Mono.<R>fromCallable(call).subscribeOn(Schedulers.boundedElastic());
     }

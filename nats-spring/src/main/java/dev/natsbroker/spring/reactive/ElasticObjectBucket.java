@@ -20,7 +20,7 @@ import reactor.core.scheduler.Schedulers;
 final class ElasticObjectBucket implements ReactiveObjectBucket {
     private static final int READ_SIZE = 16 * 1024;
 
-    /** Buffers that are asked for before they are put. */
+    /** Number of buffers to prefetch. */
     private static final int DEMAND = 16;
 
     private final ObjectBucket bucket;
@@ -64,7 +64,7 @@ final class ElasticObjectBucket implements ReactiveObjectBucket {
                 .doOnError(FileNotFoundException.class, e -> explain(objectName, e));
     }
 
-    /** Resources speak of files. Here, where the other operations have their own exception for it, that is the cause. */
+    /** Resources throw FileNotFoundException. Attaches the exception that the other operations use for a missing object as its cause. */
     private void explain(String objectName, FileNotFoundException e) {
         if (e.getCause() == null) {
             e.initCause(new ObjectNotFoundException(bucket.getName(), objectName));

@@ -13,8 +13,9 @@ import reactor.core.publisher.FluxSink;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * A subscription that pushes into a sink. Closing a dispatcher interrupts its thread, which may be the one that cancels and has
- * more to do: so it is unsubscribed at once and closed elsewhere while it delivers nothing; {@code delivery} is held during both.
+ * A subscription that pushes into a sink. Closing a dispatcher interrupts its thread, which may be the canceling thread with more work to do.
+ * So the subscription is unsubscribed immediately, and the dispatcher is closed on another thread between deliveries; {@code delivery} is held
+ * both while delivering and while closing.
  */
 final class FluxSubscription implements Disposable, ConnectionListener {
     private final Connection connection;

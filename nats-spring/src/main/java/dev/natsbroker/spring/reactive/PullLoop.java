@@ -24,9 +24,8 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Pulls for one subscriber what it has requested. A turn is one fetch; it runs on a worker, so turns come one at a time. While
- * there is no demand there is no turn. {@code demand} counts what is requested and not delivered, and whoever raises it from 0
- * starts the turns.
+ * Pulls messages according to one subscriber's demand. A turn is one fetch; turns run sequentially on a worker, and only while there is
+ * demand. {@code demand} counts requested but undelivered messages, and the thread that raises it from 0 starts the turns.
  */
 final class PullLoop {
     private static final int BATCH_MAX = 100;
@@ -53,7 +52,7 @@ final class PullLoop {
         sink.onRequest(this::request);
     }
 
-    /** Ends after the turn that is running: it gives back what it still gets, which an interrupt would prevent. */
+    /** Cancellation takes effect after the running turn, which naks the messages that it still receives; an interrupt would prevent that. */
     private void schedule(Runnable task, long delayMillis) {
         try {
             worker.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
@@ -99,7 +98,7 @@ final class PullLoop {
         return "Cannot consume " + name() + ": ";
     }
 
-    /** Goes on if something is left to do. */
+    /** Schedules the next turn if there is work left. */
     private void next(int delivered) {
         boolean unbounded = demand.get() == Long.MAX_VALUE;
         if (unbounded || demand.addAndGet(-delivered) > 0) {
@@ -118,7 +117,7 @@ final class PullLoop {
         }
     }
 
-    @SuppressWarnings("try") // closing may be interrupted, as every call here
+    @SuppressWarnings("try") // closing may be interrupted, like every call here
     private int fetch(int count)
             throws IOException, JetStreamApiException, JetStreamStatusCheckedException, InterruptedException {
         FetchConsumeOptions options = FetchConsumeOptions.builder()

@@ -7,18 +7,18 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
 import reactor.core.scheduler.Schedulers;
 
-/** Sources that do not wait, with a bounded buffer. */
+/** Adapts sources without back pressure, using a bounded buffer. */
 final class PushedFlux {
     private PushedFlux() {}
 
     /**
-     * A flux of what {@code begin} pushes. It runs on the bounded elastic scheduler and, other than with subscribeOn, is not
-     * interrupted when the subscriber cancels: half of a subscription would be left behind.
+     * Creates a flux of the items that {@code begin} pushes. It runs on the bounded elastic scheduler and, unlike with subscribeOn, is not
+     * interrupted on cancellation, which would leak a half-created subscription.
      *
-     * <p>The subscriber is served by {@code threads}, in order. If it blocked the pushing thread instead, messages would pile up in the
-     * client library, which drops them in the end without telling the subscriber.
+     * <p>The subscriber is signaled on {@code threads}, in order. If it blocked the pushing thread instead, messages would accumulate in the
+     * client library, which eventually drops them without notifying the subscriber.
      *
-     * @param buffer so many messages can wait for the subscriber
+     * @param buffer maximum number of messages buffered for the subscriber
      */
     static <T> Flux<T> create(Consumer<FluxSink<T>> begin, int buffer, String name, Executor threads) {
         return Flux.<T>create(
@@ -27,7 +27,7 @@ final class PushedFlux {
                 .onBackpressureBuffer(buffer)
                 .onErrorMap(Exceptions::isOverflow, e -> new SubscriberOverflowException(name, buffer, e))
                 .publishOn(
-                        Schedulers.fromExecutor(threads), 1); // holds one more, perhaps one that is asked for already
+                        Schedulers.fromExecutor(threads), 1); // holds one more, possibly one that was already requested
     }
 
     private static <T> void begin(Consumer<FluxSink<T>> begin, FluxSink<T> sink) {

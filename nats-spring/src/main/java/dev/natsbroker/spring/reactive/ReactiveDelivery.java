@@ -10,7 +10,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * A message of a consumer, to be acknowledged. The acknowledgements do nothing before they are subscribed to.
+ * A message from a consumer that must be acknowledged. An acknowledgment is sent only when its {@code Mono} is subscribed to.
  *
  * @param <T> type of the value
  */
@@ -26,25 +26,25 @@ public final class ReactiveDelivery<T> {
     }
 
     /**
-     * The value.
+     * Returns the converted payload.
      *
-     * @throws PayloadConversionException if the payload is not of this type: {@link #term()} keeps it from coming again
+     * @throws PayloadConversionException if the payload is not of this type: {@link #term()} prevents its redelivery
      */
     public T value() {
         return converters.read(message, type);
     }
 
-    /** The message as the client library gave it. */
+    /** The client library's original message. */
     public Message message() {
         return message;
     }
 
-    /** Done; complete when the acknowledgement is on its way. */
+    /** Acknowledges the message; completes without waiting for the server. */
     public Mono<Void> ack() {
         return Mono.fromRunnable(message::ack);
     }
 
-    /** Done; complete when the server has confirmed it. */
+    /** Acknowledges the message; completes when the server has confirmed it. */
     public Mono<Void> ackConfirmed(Duration timeout) {
         return Mono.<Void>fromCallable(() -> {
                     message.ackSync(timeout);
@@ -59,17 +59,17 @@ public final class ReactiveDelivery<T> {
                 .subscribeOn(Schedulers.boundedElastic());
     }
 
-    /** Not done: to be delivered again after {@code delay}. */
+    /** Negatively acknowledges the message, requesting redelivery after {@code delay}. */
     public Mono<Void> nak(Duration delay) {
         return Mono.fromRunnable(() -> message.nakWithDelay(delay));
     }
 
-    /** Never to be delivered again. */
+    /** Terminates the message, so that it is not redelivered. */
     public Mono<Void> term() {
         return Mono.fromRunnable(message::term);
     }
 
-    /** Work goes on: the ack wait begins again. */
+    /** Signals that processing is in progress, which resets the ack wait timer. */
     public Mono<Void> inProgress() {
         return Mono.fromRunnable(message::inProgress);
     }

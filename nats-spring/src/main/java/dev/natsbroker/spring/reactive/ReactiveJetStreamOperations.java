@@ -5,22 +5,22 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** JetStream with reactive types. Nothing happens before somebody subscribes. Thread-safe. */
+/** Reactive JetStream operations. Nothing happens until the returned publisher is subscribed to. Thread-safe. */
 public interface ReactiveJetStreamOperations {
     /**
-     * Publishes and waits until a stream has stored the message.
+     * Publishes a message; completes when a stream has stored it.
      *
      * @param messageId id by which the stream drops duplicates, null for none
      */
     Mono<PublishAck> publish(String subject, @Nullable Object payload, @Nullable String messageId);
 
-    /** Publishes and waits until a stream has stored the message. */
+    /** Publishes a message; completes when a stream has stored it. */
     Mono<PublishAck> publish(String subject, @Nullable Object payload);
 
     /**
-     * Messages of a pull consumer that exists. Only as many are pulled as were requested, in batches; each has to be acknowledged
-     * by its {@link ReactiveDelivery}. A lost connection is waited for; a consumer that is deleted is an error. Cancelling gives
-     * back, with a nak, what was pulled and not yet delivered.
+     * Consumes from an existing pull consumer. Messages are pulled in batches, no more than the subscriber has requested, and each must be
+     * acknowledged through its {@link ReactiveDelivery}. The flux survives a connection loss, but fails if the consumer is deleted. On
+     * cancellation, messages that were pulled but not emitted are nak'd.
      */
     <T> Flux<ReactiveDelivery<T>> consume(String stream, String consumer, Class<T> type);
 }

@@ -19,12 +19,12 @@ public final class ReactiveJetStreamTemplate implements ReactiveJetStreamOperati
     private final NatsConnectionFactory connections;
     private final PayloadConverters converters;
 
-    /** A template that waits 5 s for confirmations, and which nobody observes. */
+    /** Creates a template with a 5 s timeout for publish acknowledgments and no observations. */
     public ReactiveJetStreamTemplate(NatsConnectionFactory connections, PayloadConverters converters) {
         this(new JetStreamTemplate(connections, converters), connections, converters);
     }
 
-    /** A template that publishes by {@code jetStream}, with its time limit and observations. */
+    /** Creates a template that publishes through {@code jetStream}, using its timeout and observations. */
     public ReactiveJetStreamTemplate(
             JetStreamOperations jetStream, NatsConnectionFactory connections, PayloadConverters converters) {
         this.jetStream = jetStream;

@@ -11,8 +11,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A {@link KeyValueBucket} with reactive types: what is null there is empty here, and what is thrown there is an error here.
- * Nothing happens before somebody subscribes.
+ * A {@link KeyValueBucket} with reactive types: null results become empty publishers, and exceptions become error signals. Nothing happens
+ * until the returned publisher is subscribed to.
  *
  * @param <T> type of the values
  */
@@ -23,46 +23,46 @@ public interface ReactiveKeyValueBucket<T> {
     /** The key's value with its revision and time; empty if it has none. */
     Mono<BucketEntry<T>> getEntry(String key);
 
-    /** Writes; gives the revision. */
+    /** Stores the value; emits the revision. */
     Mono<Long> put(String key, T value);
 
-    /** Writes a value that goes away; gives the revision. */
+    /** Stores a value with a time to live; emits the revision. */
     Mono<Long> put(String key, T value, Duration timeToLive);
 
-    /** Writes if the key has no value; gives the revision. */
+    /** Stores the value if the key has none; emits the revision. */
     Mono<Long> create(String key, T value);
 
-    /** The same with a value that goes away. */
+    /** Stores a value with a time to live if the key has none; emits the revision. */
     Mono<Long> create(String key, T value, Duration timeToLive);
 
-    /** Writes if the key's last change is {@code revision}; gives the new one. */
+    /** Stores the value if the key's latest revision is {@code revision}; emits the new revision. */
     Mono<Long> update(String key, T value, long revision);
 
-    /** The same with a value that goes away. */
+    /** Like {@link #update(String, Object, long)}, with a time to live. */
     Mono<Long> update(String key, T value, long revision, Duration timeToLive);
 
-    /** Replaces the value by what the function makes of it, without losing changes of others; empty if the key is deleted. */
+    /** Atomically replaces the value with the function's result; empty if the key is deleted. */
     Mono<T> update(String key, Function<@Nullable T, @Nullable T> function);
 
-    /** The same with a value that goes away. */
+    /** Like {@link #update(String, Function)}, with a time to live. */
     Mono<T> update(String key, Function<@Nullable T, @Nullable T> function, Duration timeToLive);
 
-    /** Puts a delete marker. */
+    /** Deletes the key by writing a delete marker. */
     Mono<Void> delete(String key);
 
-    /** Puts a purge marker in place of the key's history. */
+    /** Replaces the key's history with a purge marker. */
     Mono<Void> purge(String key);
 
     /** Keys that have a value: all, or those that match a filter. */
     Flux<String> keys(String... filters);
 
-    /** All that is kept of a key, oldest first. */
+    /** Emits the retained history of a key, oldest first. */
     Flux<BucketEntry<T>> history(String key);
 
     /**
-     * The last change of each matching key, then each further one, until cancelled. What is not requested waits in a bounded
-     * buffer, and one entry more ends the watch with a {@link SubscriberOverflowException}; so does a value that cannot be read,
-     * with its own error. Survives lost connections.
+     * Emits the latest entry of each matching key and then every change, until canceled. Entries beyond the demand go to a bounded buffer,
+     * whose overflow terminates the watch with a {@link SubscriberOverflowException}. An unreadable value also terminates it, with its own
+     * error. Survives lost connections.
      */
     Flux<BucketEntry<T>> watch(List<String> filters, KeyValueWatchOption... options);
 }

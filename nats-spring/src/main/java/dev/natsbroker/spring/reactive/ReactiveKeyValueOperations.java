@@ -2,11 +2,11 @@ package dev.natsbroker.spring.reactive;
 
 import org.springframework.core.ParameterizedTypeReference;
 
-/** Key-value buckets with reactive types. Thread-safe. */
+/** Reactive access to key-value buckets. Thread-safe. */
 public interface ReactiveKeyValueOperations {
-    /** A bucket with values of a type. */
+    /** Returns a typed view of a bucket. */
     <T> ReactiveKeyValueBucket<T> bucket(String name, Class<T> type);
 
-    /** A bucket with values of a generic type. */
+    /** Returns a view of a bucket with a generic value type. */
     <T> ReactiveKeyValueBucket<T> bucket(String name, ParameterizedTypeReference<T> type);
 }

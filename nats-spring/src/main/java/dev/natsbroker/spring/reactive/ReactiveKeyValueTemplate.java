@@ -5,26 +5,26 @@ import dev.natsbroker.spring.kv.KeyValueOperations;
 import java.util.concurrent.Executor;
 import org.springframework.core.ParameterizedTypeReference;
 
-/** {@link ReactiveKeyValueOperations} by way of the blocking ones. Thread-safe. */
+/** {@link ReactiveKeyValueOperations} implemented on top of the blocking operations. Thread-safe. */
 public final class ReactiveKeyValueTemplate implements ReactiveKeyValueOperations {
-    /** Entries that wait for a watcher's demand, by default. */
+    /** Default number of entries buffered per watch. */
     public static final int DEFAULT_BUFFER = 1_024;
 
     private final KeyValueOperations keyValue;
     private final int buffer;
     private final Executor threads;
 
-    /** A template with the default buffer. */
+    /** Creates a template with the default buffer size. */
     public ReactiveKeyValueTemplate(KeyValueOperations keyValue) {
         this(keyValue, DEFAULT_BUFFER);
     }
 
-    /** A template; {@code buffer} entries of each watch may wait for demand. */
+    /** Creates a template that buffers up to {@code buffer} entries per watch. */
     public ReactiveKeyValueTemplate(KeyValueOperations keyValue, int buffer) {
         this(keyValue, buffer, new ReplyThreads());
     }
 
-    /** The same; {@code threads} serve those who watch, and may be blocked by them. */
+    /** Creates a template that signals watch subscribers on {@code threads}, which subscribers may block. */
     public ReactiveKeyValueTemplate(KeyValueOperations keyValue, int buffer, Executor threads) {
         this.keyValue = keyValue;
         this.buffer = buffer;

@@ -7,32 +7,32 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Core NATS with reactive types. Nothing happens before somebody subscribes. Errors are those of {@code NatsOperations}.
+ * Reactive core NATS operations. Nothing happens until the returned publisher is subscribed to. Errors are those of {@code NatsOperations}.
  * Thread-safe.
  */
 public interface ReactiveNatsOperations {
-    /** Publishes; complete when the client library has the message, which nobody confirms. */
+    /** Publishes a message; completes when the client library has accepted it. There is no acknowledgment. */
     Mono<Void> publish(String subject, @Nullable Object payload);
 
     /**
-     * Requests; one reply, or an error such as {@link NoRespondersException}. Cancelling gives the reply up; the request may have
-     * been handled.
+     * Sends a request; emits the reply or an error such as {@link NoRespondersException}. Canceling discards the reply; the request may still
+     * have been processed.
      */
     <T> Mono<T> request(String subject, @Nullable Object payload, Class<T> replyType);
 
     /**
-     * Messages of a subject, as the client library has them. A publisher on core NATS does not wait for a slow subscriber: what
-     * is not requested waits in a bounded buffer, and one message more ends the subscription with a
-     * {@link SubscriberOverflowException}. Cancelling unsubscribes; a lost connection is waited for; a closed one is an error.
+     * Emits the raw messages of a subject. Core NATS applies no back pressure to publishers, so messages beyond the demand go to a bounded
+     * buffer, whose overflow terminates the subscription with a {@link SubscriberOverflowException}. Canceling unsubscribes. The flux survives
+     * a connection loss, but fails if the connection is closed.
      *
-     * @param subject subject, with wildcards
-     * @param queueGroup group of which one member gets each message, null for none
+     * @param subject the subject, which may contain wildcards
+     * @param queueGroup the queue group, null for none
      */
     Flux<Message> receive(String subject, @Nullable String queueGroup);
 
-    /** Values of a subject's messages; see {@link #receive}. A message that cannot be read ends it with an error. */
+    /** Emits the converted payloads of a subject; see {@link #receive}. An unreadable message terminates the flux with an error. */
     <T> Flux<T> subscribe(String subject, Class<T> type);
 
-    /** Values of a subject's messages, shared in a queue group; see {@link #receive}. */
+    /** Emits the converted payloads of a subject as a member of a queue group; see {@link #receive}. */
     <T> Flux<T> subscribe(String subject, String queueGroup, Class<T> type);
 }

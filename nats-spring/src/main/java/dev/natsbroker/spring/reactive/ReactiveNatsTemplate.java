@@ -13,7 +13,7 @@ import reactor.core.scheduler.Schedulers;
 
 /** {@link ReactiveNatsOperations} on a connection. Thread-safe. */
 public final class ReactiveNatsTemplate implements ReactiveNatsOperations {
-    /** Messages that wait for a subscriber's demand, by default. */
+    /** Default number of messages buffered per subscription. */
     public static final int DEFAULT_BUFFER = 1_024;
 
     private final NatsOperations nats;
@@ -22,18 +22,18 @@ public final class ReactiveNatsTemplate implements ReactiveNatsOperations {
     private final int buffer;
     private final Executor threads;
 
-    /** A template with the default buffer. */
+    /** Creates a template with the default buffer size. */
     public ReactiveNatsTemplate(NatsOperations nats, NatsConnectionFactory connections, PayloadConverters converters) {
         this(nats, connections, converters, DEFAULT_BUFFER);
     }
 
-    /** A template; {@code buffer} messages of each subscription may wait for demand. */
+    /** Creates a template that buffers up to {@code buffer} messages per subscription. */
     public ReactiveNatsTemplate(
             NatsOperations nats, NatsConnectionFactory connections, PayloadConverters converters, int buffer) {
         this(nats, connections, converters, buffer, new ReplyThreads());
     }
 
-    /** The same; {@code threads} serve the subscribers of messages, and may be blocked by them. */
+    /** Creates a template that signals subscribers on {@code threads}, which subscribers may block. */
     public ReactiveNatsTemplate(
             NatsOperations nats,
             NatsConnectionFactory connections,

@@ -11,44 +11,44 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * An {@link ObjectBucket} with reactive types: what is null there is empty here, and what is thrown there is an error here.
- * Nothing happens before somebody subscribes.
+ * An {@link ObjectBucket} with reactive types: null results become empty publishers, and exceptions become error signals. Nothing happens
+ * until the returned publisher is subscribed to.
  */
 public interface ReactiveObjectBucket {
-    /** Puts the content of a resource, in place of what had the name before. */
+    /** Stores the content of a resource, replacing any object of that name. */
     Mono<ObjectInfo> put(String objectName, Resource content);
 
-    /** Puts bytes. */
+    /** Stores a byte array. */
     Mono<ObjectInfo> put(String objectName, byte[] content);
 
-    /** Puts all that comes, as it comes; releases it. If it ends with an error, so does this, and the old object stays. */
+    /** Stores the buffers as they are emitted, and releases them. If the publisher fails, so does the result, and the old object is retained. */
     Mono<ObjectInfo> put(String objectName, Publisher<DataBuffer> content);
 
     /**
-     * The object's content, chunk by chunk as it is requested; the subscriber releases it. If there is no such object, the error is
-     * a {@link java.io.FileNotFoundException}, as of a {@link Resource}, with an {@link ObjectNotFoundException} as its cause. Another
-     * comes in the end if size or digest are wrong.
+     * Emits the object's content chunk by chunk, on demand; the subscriber must release the buffers. If the object does not exist, fails with
+     * a {@link java.io.FileNotFoundException}, like a {@link Resource}, caused by an {@link ObjectNotFoundException}. Fails at the end if the
+     * size or digest does not match.
      */
     Flux<DataBuffer> get(String objectName);
 
-    /** The object's content at once; an error as for {@link #get}. */
+    /** Emits the object's entire content; errors are as for {@link #get}. */
     Mono<byte[]> getBytes(String objectName);
 
-    /** What is known of an object; empty if there is none. */
+    /** Emits an object's metadata; empty if the object does not exist. */
     Mono<ObjectInfo> info(String objectName);
 
     /** All objects that are not deleted. */
     Flux<ObjectInfo> list();
 
-    /** Deletes an object; whether there was one. */
+    /** Deletes an object; emits whether it existed. */
     Mono<Boolean> delete(String objectName);
 
-    /** Gives an object another name. */
+    /** Renames an object. */
     Mono<ObjectInfo> rename(String objectName, String newName);
 
     /**
-     * What is known of each object, then each change, until cancelled. What is not requested waits in a bounded buffer, and one
-     * change more ends the watch with a {@link SubscriberOverflowException}. Survives lost connections.
+     * Emits the metadata of each object and then every change, until canceled. Changes beyond the demand go to a bounded buffer, whose
+     * overflow terminates the watch with a {@link SubscriberOverflowException}. Survives lost connections.
      */
     Flux<ObjectInfo> watch(ObjectStoreWatchOption... options);
 }

@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.reactive;
 
-/** Object stores with reactive types. Thread-safe. */
+/** Reactive access to object stores. Thread-safe. */
 public interface ReactiveObjectStoreOperations {
-    /** The objects of a store. Does not talk to the server: whether the store exists shows with the first call. */
+    /** Returns the object store with the given name. Does not contact the server: a missing store is detected by the first operation. */
     ReactiveObjectBucket bucket(String name);
 }

@@ -4,26 +4,26 @@ import dev.natsbroker.spring.core.ReplyThreads;
 import dev.natsbroker.spring.object.ObjectStoreOperations;
 import java.util.concurrent.Executor;
 
-/** {@link ReactiveObjectStoreOperations} by way of the blocking ones. Thread-safe. */
+/** {@link ReactiveObjectStoreOperations} implemented on top of the blocking operations. Thread-safe. */
 public final class ReactiveObjectStoreTemplate implements ReactiveObjectStoreOperations {
-    /** Changes that wait for a watcher's demand, by default. */
+    /** Default number of changes buffered per watch. */
     public static final int DEFAULT_BUFFER = 1_024;
 
     private final ObjectStoreOperations stores;
     private final int buffer;
     private final Executor threads;
 
-    /** A template with the default buffer. */
+    /** Creates a template with the default buffer size. */
     public ReactiveObjectStoreTemplate(ObjectStoreOperations stores) {
         this(stores, DEFAULT_BUFFER);
     }
 
-    /** A template; {@code buffer} changes of each watch may wait for demand. */
+    /** Creates a template that buffers up to {@code buffer} changes per watch. */
     public ReactiveObjectStoreTemplate(ObjectStoreOperations stores, int buffer) {
         this(stores, buffer, new ReplyThreads());
     }
 
-    /** The same; {@code threads} serve those who watch, and may be blocked by them. */
+    /** Creates a template that signals watch subscribers on {@code threads}, which subscribers may block. */
     public ReactiveObjectStoreTemplate(ObjectStoreOperations stores, int buffer, Executor threads) {
         this.stores = stores;
         this.buffer = buffer;

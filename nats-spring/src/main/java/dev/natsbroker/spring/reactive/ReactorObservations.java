@@ -9,18 +9,18 @@ import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
 /**
- * Takes observations over between reactive code and messages. Reactor does not do so by default; what sends has to look for the
- * observation in the context of the subscriber, as Spring's {@code WebClient} does.
+ * Propagates observations between reactive code and messages. Reactor does not do so by default, so the sender must look up the observation in
+ * the subscriber's context, as Spring's {@code WebClient} does.
  */
 public final class ReactorObservations {
     private ReactorObservations() {}
 
-    /** What {@code send} gives, which is observed as a part of the subscriber's observation. */
+    /** Emits the result of {@code send}, which is observed as a child of the subscriber's observation. */
     public static <T> Mono<T> future(Supplier<? extends CompletableFuture<? extends T>> send) {
         return Mono.deferContextual(context -> Mono.fromFuture(within(context, send)));
     }
 
-    /** Empty when {@code send} is done, which is observed as a part of the subscriber's observation. */
+    /** Completes after {@code send}, which is observed as a child of the subscriber's observation. */
     public static Mono<Void> run(Runnable send) {
         return Mono.deferContextual(context -> {
             within(context, () -> {
@@ -31,7 +31,7 @@ public final class ReactorObservations {
         });
     }
 
-    @SuppressWarnings("try") // the scope is only there to be closed
+    @SuppressWarnings("try") // the scope variable is only used by try-with-resources
     private static <T> T within(ContextView context, Supplier<T> send) {
         @Nullable Observation parent = context.getOrDefault(ObservationThreadLocalAccessor.KEY, null);
         if (parent == null) {

@@ -2,11 +2,11 @@ package dev.natsbroker.spring.reactive;
 
 import dev.natsbroker.spring.NatsException;
 
-/** A subscriber was slower than its messages came, until the buffer was full. The subscription is ended. */
+/** Signals that a subscriber could not keep up and its buffer overflowed. The subscription is terminated. */
 public class SubscriberOverflowException extends NatsException {
     private static final long serialVersionUID = 1L;
 
-    /** What the subscriber was subscribed to, and how many messages were waiting. */
+    /** Creates an exception with the subscription's source and buffer size. */
     public SubscriberOverflowException(String source, int buffer, Throwable cause) {
         super(
                 "The subscriber of " + source + " was too slow: " + buffer + " messages wait for it and the next came."

@@ -3,15 +3,15 @@ package dev.natsbroker.spring.service;
 import java.util.Map;
 
 /**
- * What a service says of one of its endpoints.
+ * Describes a service endpoint for discovery.
  *
  * @param name letters, digits, {@code -} and {@code _}
  * @param subject the subject as subscribed, wildcards for placeholders
  * @param queueGroup its queue group, empty for none
- * @param metadata whatever else
+ * @param metadata arbitrary metadata
  */
 public record EndpointDescription(String name, String subject, String queueGroup, Map<String, String> metadata) {
-    /** Checks what ADR-32 says of names. */
+    /** Validates the name according to ADR-32. */
     public EndpointDescription {
         ServiceDescription.requireName("service endpoint", name);
         metadata = Map.copyOf(metadata);

@@ -6,7 +6,7 @@ import io.nats.client.Message;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the requests of an endpoint, and lets another observation watch them as well. Thread-safe. */
+/** Counts the requests of an endpoint, and delegates to another observation. Thread-safe. */
 final class EndpointStatistics implements ListenerObservation {
     private final LongAdder requests = new LongAdder();
     private final LongAdder errors = new LongAdder();

@@ -10,31 +10,31 @@ import org.springframework.aot.hint.annotation.Reflective;
 import org.springframework.core.annotation.AliasFor;
 
 /**
- * A method of a {@link NatsService} that answers requests. Its arguments and its value are those of {@code @Subscribe}; if it
- * fails, or returns null, the caller gets an error reply or nothing in the same way.
+ * Marks a method of a {@link NatsService} as an endpoint that handles requests. Arguments and return values are as for {@code @Subscribe}: a
+ * failure sends an error reply, and null sends no reply.
  *
- * <p>Every attribute may have <code>${…}</code> and <code>#{…}</code>.
+ * <p>All attributes support <code>${…}</code> placeholders and <code>#{…}</code> SpEL expressions.
  */
 @Documented
 @Reflective(ListenerReflectiveProcessor.class)
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 public @interface NatsEndpoint {
-    /** The same as {@link #subject}. */
+    /** Alias for {@link #subject}. */
     @AliasFor("subject")
     String value() default "";
 
-    /** Subject after that of the service's group; may have placeholders and wildcards. Otherwise the endpoint's name. */
+    /** The subject, appended to the service's group; may contain placeholders and wildcards. Defaults to the endpoint name. */
     @AliasFor("value")
     String subject() default "";
 
-    /** Name of the endpoint: letters, digits, {@code -} and {@code _}. Otherwise that of the method. */
+    /** Name of the endpoint: letters, digits, {@code -} and {@code _}. Defaults to the method name. */
     String name() default "";
 
-    /** Queue group; otherwise that of the service. */
+    /** The queue group; defaults to the service's. */
     String queue() default "";
 
-    /** Pairs {@code key=value} that discovery shows. */
+    /** Metadata as {@code key=value} pairs, exposed through discovery. */
     String[] metadata() default {};
 
     /** Schema of requests, e.g. a JSON schema or its URL; discovery shows it as metadata {@code request_schema}. */
@@ -43,15 +43,15 @@ public @interface NatsEndpoint {
     /** Schema of replies; discovery shows it as metadata {@code response_schema}. */
     String responseSchema() default "";
 
-    /** How many requests may be in work at a time. */
+    /** Maximum number of requests processed concurrently. */
     String concurrency() default "";
 
-    /** Name of the bean of type {@code Executor} that runs the method. */
+    /** The bean name of the {@code Executor} that runs the method. */
     String executor() default "";
 
-    /** How long the method, and what it returns, may take, e.g. {@code 5s}. */
+    /** The timeout for the method and its asynchronous result, e.g. {@code 5s}. */
     String timeout() default "";
 
-    /** Name of the bean of type {@code NatsListenerErrorHandler}; a value that it returns is the reply. */
+    /** The bean name of a {@code NatsListenerErrorHandler}; its return value is sent as the reply. */
     String errorHandler() default "";
 }

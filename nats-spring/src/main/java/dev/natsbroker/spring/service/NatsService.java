@@ -9,18 +9,18 @@ import org.springframework.core.annotation.AliasFor;
 import org.springframework.stereotype.Component;
 
 /**
- * A bean whose {@link NatsEndpoint} methods are a service of the NATS services protocol (ADR-32): it answers discovery on
- * {@code $SRV.PING}, {@code $SRV.INFO} and {@code $SRV.STATS}, so that {@code nats micro} and every client library find it. All
- * instances of a service share the requests.
+ * Marks a bean whose {@link NatsEndpoint} methods form a service of the NATS services protocol (ADR-32). It responds to discovery requests on
+ * {@code $SRV.PING}, {@code $SRV.INFO} and {@code $SRV.STATS}, so that {@code nats micro} and every client library find it. All instances of a
+ * service share the requests.
  *
- * <p>Every attribute may have <code>${…}</code> and <code>#{…}</code>.
+ * <p>All attributes support <code>${…}</code> placeholders and <code>#{…}</code> SpEL expressions.
  */
 @Documented
 @Component
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface NatsService {
-    /** The same as {@link #name}. */
+    /** Alias for {@link #name}. */
     @AliasFor("name")
     String value() default "";
 
@@ -31,37 +31,37 @@ public @interface NatsService {
     /** Version of the service, such as {@code 1.0.0} (Semantic Versioning). */
     String version();
 
-    /** What it does, for people. */
+    /** Human-readable description of the service. */
     String description() default "";
 
-    /** Pairs {@code key=value} that discovery shows. */
+    /** Metadata as {@code key=value} pairs, exposed through discovery. */
     String[] metadata() default {};
 
-    /** What the subjects of all endpoints begin with, before a dot; may have placeholders. */
+    /** The subject prefix of all endpoints, without the trailing dot; may contain placeholders. */
     String group() default "";
 
-    /** Queue group of endpoints that name none; {@code q} if this names none either, as the protocol says; {@code none} for none. */
+    /** The default queue group of the endpoints; {@code q} if not set, as the protocol specifies, or {@code none} for no queue group. */
     String queue() default "";
 
     /**
-     * What the subjects of discovery begin with; otherwise {@code $SRV}. Another one is for tools that ask from another account,
-     * whose import maps their {@code $SRV.>} to it.
+     * The prefix of the discovery subjects; {@code $SRV} by default. A custom prefix serves tools in another account, whose import maps their
+     * {@code $SRV.>} to it.
      */
     String discoveryPrefix() default "";
 
-    /** Id in the registry of listeners; otherwise the name. */
+    /** The id in the listener registry; defaults to the service name. */
     String id() default "";
 
     /** Name of the connection. */
     String connection() default "";
 
-    /** Whether it starts with the application. */
+    /** Whether to start automatically with the application context. */
     String autoStartup() default "";
 
-    /** Name of the bean of type {@code NatsListenerContainerFactory} with the defaults. */
+    /** The bean name of the {@code NatsListenerContainerFactory} that supplies the defaults. */
     String containerFactory() default "";
 
-    /** Name given to the bean by component scanning; otherwise made of the class name. */
+    /** The bean name for component scanning; derived from the class name by default. */
     @AliasFor(annotation = Component.class, attribute = "value")
     String beanName() default "";
 }

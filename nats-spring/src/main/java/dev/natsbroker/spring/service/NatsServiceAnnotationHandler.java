@@ -16,12 +16,12 @@ import java.util.concurrent.Executor;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.Assert;
 
-/** Makes services of {@link NatsService}. */
+/** Registers services for {@link NatsService}. */
 public final class NatsServiceAnnotationHandler implements ListenerAnnotationHandler {
     private static final String DEFAULT_QUEUE = "q";
     private static final String NO_QUEUE = "none";
 
-    /** Needs nothing. */
+    /** Creates the handler. */
     public NatsServiceAnnotationHandler() {}
 
     @Override

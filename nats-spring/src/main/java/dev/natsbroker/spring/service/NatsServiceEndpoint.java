@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
 
-/** A service in the making: add its endpoints, then give it to the registry of listeners. */
+/** Listener endpoint for a whole service. Add the service's endpoints, then add it to the listener registry. */
 public final class NatsServiceEndpoint implements NatsListenerEndpoint {
     private static final Pattern LITERAL_SUBJECT = Pattern.compile("[^.*>{}\\s]+(\\.[^.*>{}\\s]+)*");
 
@@ -21,7 +21,7 @@ public final class NatsServiceEndpoint implements NatsListenerEndpoint {
     private @Nullable Boolean autoStartup;
     private String discoveryPrefix = "$SRV";
 
-    /** A service without endpoints. */
+    /** Creates a service without endpoints. */
     public NatsServiceEndpoint(String id, ServiceDescription description) {
         this.id = id;
         this.description = description;
@@ -37,12 +37,12 @@ public final class NatsServiceEndpoint implements NatsListenerEndpoint {
         this.connection = connection;
     }
 
-    /** Whether it starts with the application. */
+    /** Whether to start automatically with the application context. */
     public void setAutoStartup(boolean autoStartup) {
         this.autoStartup = autoStartup;
     }
 
-    /** What the subjects of discovery begin with, {@code $SRV} unless set; tokens without wildcards. */
+    /** Sets the prefix of the discovery subjects, without wildcards; {@code $SRV} by default. */
     public void setDiscoveryPrefix(String discoveryPrefix) {
         Assert.isTrue(
                 LITERAL_SUBJECT.matcher(discoveryPrefix).matches(),
@@ -52,8 +52,8 @@ public final class NatsServiceEndpoint implements NatsListenerEndpoint {
     }
 
     /**
-     * Adds an endpoint: what discovery says of it, and its listener, whose connection is that of the service.
-     * Endpoints may share a name (ADR-32) or a subject, but not both: nothing could tell them apart.
+     * Adds an endpoint with its discovery description and its listener, which uses the service's connection. Endpoints may share a name
+     * (ADR-32) or a subject, but not both, since they would be indistinguishable.
      */
     public void addEndpoint(EndpointDescription endpoint, CoreListenerEndpoint listener) {
         Assert.isTrue(

@@ -20,9 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * One instance of a service: its endpoints, each a listener, and the answers to discovery. Paused, it goes on to answer discovery.
- */
+/** One instance of a service: a listener per endpoint, and the discovery responders. It still responds to discovery while paused. */
 final class ServiceContainer extends AbstractNatsListenerContainer {
     private static final Logger log = LoggerFactory.getLogger(ServiceContainer.class);
 
@@ -74,7 +72,7 @@ final class ServiceContainer extends AbstractNatsListenerContainer {
         discovery = dispatcher;
     }
 
-    /** All services, those of this name, and this instance can be asked (ADR-32). */
+    /** Discovery can address all services, those with this name, or this instance (ADR-32). */
     private void answer(Connection asked, Dispatcher dispatcher, String verb, Supplier<byte[]> response) {
         String all = discoveryPrefix + "." + verb;
         String named = all + "." + description.name();
@@ -99,12 +97,12 @@ final class ServiceContainer extends AbstractNatsListenerContainer {
         stopMembers(limit);
     }
 
-    // Side by side, so that the slowest decides.
+    // Stops the endpoints in parallel, so that it takes only as long as the slowest.
     private void stopMembers(Duration limit) {
         CountDownLatch running = new CountDownLatch(members.size());
         members.forEach(member -> member.container.stop(running::countDown));
         try {
-            // Each has the limit for itself; twice of it is when something is wrong.
+            // Each endpoint enforces the limit itself; exceeding twice the limit indicates a fault.
             if (!running.await(2 * limit.toMillis() + 1000, TimeUnit.MILLISECONDS)) {
                 log.warn("Service '{}' could not stop all of its endpoints", getId());
             }

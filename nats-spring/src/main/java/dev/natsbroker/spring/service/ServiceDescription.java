@@ -5,19 +5,19 @@ import java.util.regex.Pattern;
 import org.springframework.util.Assert;
 
 /**
- * What a service says of itself.
+ * Describes a service for discovery.
  *
  * @param name letters, digits, {@code -} and {@code _}
- * @param version by Semantic Versioning
- * @param description for people, may be empty
- * @param metadata whatever else
+ * @param version a semantic version
+ * @param description a human-readable description, may be empty
+ * @param metadata arbitrary metadata
  */
 public record ServiceDescription(String name, String version, String description, Map<String, String> metadata) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]+");
     private static final Pattern VERSION =
             Pattern.compile("(0|[1-9]\\d*)\\.(0|[1-9]\\d*)\\.(0|[1-9]\\d*)(-[0-9A-Za-z.-]+)?(\\+[0-9A-Za-z.-]+)?");
 
-    /** Checks what ADR-32 says of names and versions. */
+    /** Validates the name and version according to ADR-32. */
     public ServiceDescription {
         requireName("service", name);
         Assert.isTrue(

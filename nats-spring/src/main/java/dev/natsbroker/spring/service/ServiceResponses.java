@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The answers of a service to discovery, as ADR-32 lays them out. Thread-safe. */
+/** Builds the discovery responses of a service, as specified by ADR-32. Thread-safe. */
 final class ServiceResponses {
     private static final String TYPE = "io.nats.micro.v1.";
 

@@ -1,4 +1,4 @@
-/** Services with discovery and statistics, by the NATS services protocol (ADR-32). */
+/** Services with discovery and statistics, based on the NATS services protocol (ADR-32). */
 @NullMarked
 package dev.natsbroker.spring.service;
 

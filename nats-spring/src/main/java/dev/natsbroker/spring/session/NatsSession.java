@@ -10,8 +10,8 @@ import org.springframework.session.MapSession;
 import org.springframework.session.Session;
 
 /**
- * A session with what one request changes in it, so that requests at the same time do not undo each other's changes. An attribute
- * that is changed in itself has to be set again. Not thread-safe: each request has its own.
+ * A session that tracks the changes of one request, so that concurrent requests do not overwrite each other's changes. An attribute that is
+ * mutated in place must be set again. Not thread-safe: each request has its own instance.
  */
 public final class NatsSession implements Session {
     private final MapSession content;
@@ -19,7 +19,7 @@ public final class NatsSession implements Session {
     private boolean isIntervalChanged;
     private @Nullable String storedId;
 
-    /** {@code storedId} is the id by which the bucket has it; null if it does not. */
+    /** {@code storedId} is the id under which the session is stored in the bucket; null if it is not stored. */
     NatsSession(MapSession content, @Nullable String storedId) {
         this.content = content;
         this.storedId = storedId;
@@ -34,7 +34,7 @@ public final class NatsSession implements Session {
         return storedId;
     }
 
-    /** What this request has changed, in what another may have stored meanwhile. */
+    /** Applies this request's changes to the stored session, which another request may have modified. */
     MapSession changesIn(MapSession stored) {
         changes.forEach(stored::setAttribute);
         if (isIntervalChanged) {

@@ -21,11 +21,11 @@ import org.springframework.session.UuidSessionIdGenerator;
 import org.springframework.util.ClassUtils;
 
 /**
- * Keeps sessions in a key-value bucket, where all instances of an application find them. An entry goes away when its session has not
- * been used for as long as it may. Attributes are Java-serialized: whoever can write to the bucket must be trusted. Thread-safe.
+ * A session repository backed by a key-value bucket that all instances of an application share. An entry expires after its session's maximum
+ * inactive interval. Attributes use Java serialization, so everyone with write access to the bucket must be trusted. Thread-safe.
  */
 public final class NatsSessionRepository implements SessionRepository<NatsSession> {
-    /** Bucket of sessions by default. */
+    /** Name of the default bucket. */
     public static final String DEFAULT_BUCKET = "sessions";
 
     private static final Logger log = LoggerFactory.getLogger(NatsSessionRepository.class);
@@ -38,11 +38,11 @@ public final class NatsSessionRepository implements SessionRepository<NatsSessio
             new SerializationDelegate(Objects.requireNonNull(ClassUtils.getDefaultClassLoader()));
 
     /**
-     * A repository in one bucket.
+     * Creates a repository for the given bucket.
      *
-     * @param bucketName the bucket, which is made with the first session if it is missing; one that exists needs a history of 1 and a
-     *     limit marker
-     * @param timeout how long new sessions live without being used; zero or less for ever
+     * @param bucketName the bucket, which is created with the first session if missing; an existing bucket needs a history of 1 and a limit
+     *     marker
+     * @param timeout the maximum inactive interval of new sessions; zero or negative for no expiration
      */
     public NatsSessionRepository(KeyValueOperations keyValue, String bucketName, Duration timeout) {
         this.keyValue = keyValue;
@@ -53,12 +53,12 @@ public final class NatsSessionRepository implements SessionRepository<NatsSessio
     @Override
     public NatsSession createSession() {
         MapSession content = new MapSession();
-        // Zero would mean that it is over at once.
+        // Zero would expire the session immediately.
         content.setMaxInactiveInterval(timeout.isZero() ? Duration.ofSeconds(-1) : timeout);
         return new NatsSession(content, null);
     }
 
-    /** Stores what has changed. A session that somebody has deleted meanwhile stays deleted. */
+    /** Saves the session's changes. A session that was deleted concurrently stays deleted. */
     @Override
     public void save(NatsSession session) {
         String storedId = session.storedId();
@@ -78,7 +78,7 @@ public final class NatsSessionRepository implements SessionRepository<NatsSessio
         inBucket(() -> limit == null ? bucket.put(content.getId(), bytes) : bucket.put(content.getId(), bytes, limit));
     }
 
-    /** The old entry goes only as it was read: what another request has done to it meanwhile is done to the new one. */
+    /** The old entry is deleted only if unchanged; concurrent changes to it are applied to the new entry. */
     private void rename(String storedId, NatsSession session) {
         boolean isCopied = false;
         for (Stored stored = find(storedId); stored != null; stored = find(storedId)) {
@@ -94,7 +94,7 @@ public final class NatsSessionRepository implements SessionRepository<NatsSessio
         }
     }
 
-    /** The entry's time to live is given before the entry is read, so another request's interval takes another round. */
+    /** The time to live is fixed before the entry is read, so a concurrent change of the interval requires another round. */
     private void update(String id, NatsSession session) {
         Duration limit = timeToLive(session.content());
         while (true) {
@@ -138,7 +138,7 @@ public final class NatsSessionRepository implements SessionRepository<NatsSessio
             if (!stored.content().isExpired()) {
                 return new NatsSession(stored.content(), id);
             }
-            // A request that is still running may just have prolonged it.
+            // A concurrent request may have just extended the session.
             if (deleteIfUnchanged(id, stored)) {
                 break;
             }
@@ -156,7 +156,7 @@ public final class NatsSessionRepository implements SessionRepository<NatsSessio
             MapSession content = bytes == null ? null : read(bytes);
             return content == null ? null : new Stored(content, entry.revision());
         } catch (BucketNotFoundException | InvalidNameException e) {
-            return null; // ids come from cookies, which may say anything
+            return null; // ids come from cookies and may contain anything
         }
     }
 
@@ -169,7 +169,7 @@ public final class NatsSessionRepository implements SessionRepository<NatsSessio
         }
     }
 
-    /** Deletes with a marker that goes away, so that old sessions do not pile up. */
+    /** Deletes with an expiring marker, so that old sessions do not accumulate. */
     @Override
     public void deleteById(String id) {
         try {
@@ -179,7 +179,7 @@ public final class NatsSessionRepository implements SessionRepository<NatsSessio
         }
     }
 
-    /** Null if it lives for ever. */
+    /** Returns null if the session never expires. */
     private static @Nullable Duration timeToLive(MapSession content) {
         Duration interval = content.getMaxInactiveInterval();
         return interval.isNegative()
@@ -198,7 +198,7 @@ public final class NatsSessionRepository implements SessionRepository<NatsSessio
         }
     }
 
-    /** Null if this application cannot read it, such as after a change of its classes: its user then begins a new one. */
+    /** Returns null if the session cannot be deserialized, e.g. after a class change; the user then gets a new session. */
     private @Nullable MapSession read(byte[] bytes) {
         try {
             MapSession content = (MapSession) serialization.deserializeFromByteArray(bytes);
@@ -210,7 +210,7 @@ public final class NatsSessionRepository implements SessionRepository<NatsSessio
         }
     }
 
-    /** The bucket is made when it is needed, so that nothing connects before. */
+    /** Creates the bucket lazily, to avoid connecting before first use. */
     private long inBucket(LongSupplier write) {
         try {
             return write.getAsLong();
@@ -226,7 +226,7 @@ public final class NatsSessionRepository implements SessionRepository<NatsSessio
 
     private record Stored(MapSession content, long revision) {}
 
-    /** Ends an update whose result has to live for another time than was given. */
+    /** Aborts an update whose result needs a different time to live. */
     private static final class OtherTimeToLive extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

@@ -5,11 +5,11 @@ import org.springframework.messaging.MessageHeaders;
 import org.springframework.messaging.handler.annotation.support.DestinationVariableMethodArgumentResolver;
 
 /**
- * Headers by which an application tells Spring Messaging, Integration, Cloud Function and Cloud Stream where a message goes, which
- * function gets it, or which class it becomes. They are never taken from a received message: its sender would decide all that.
+ * The headers that control routing, function selection and target types in Spring Messaging, Integration, Cloud Function and Cloud Stream.
+ * They are never mapped from a received message, because its sender would gain that control.
  */
 public final class ControlHeaders {
-    /** Of the headers that describe a received message, such as its subject. */
+    /** Prefix of the headers that describe a received message, such as its subject. */
     private static final String OWN_PREFIX = "nats_";
 
     private static final List<String> NAMES = List.of(
@@ -33,7 +33,7 @@ public final class ControlHeaders {
 
     private ControlHeaders() {}
 
-    /** Whether the header of this name is one. Spring's count in any letter case, since its routing function looks them up so. */
+    /** Whether the given header is a control header. Spring's headers match case-insensitively, as in its routing function. */
     public static boolean contains(String header) {
         for (String name : NAMES) {
             if (name.equalsIgnoreCase(header)) {

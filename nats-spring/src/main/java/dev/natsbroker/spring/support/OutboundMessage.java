@@ -12,24 +12,24 @@ import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageHeaders;
 
 /**
- * Payload and headers of a message that is about to leave.
+ * Payload and headers of an outbound message.
  *
- * <p>A value becomes the payload. A Spring {@link Message} becomes both: its payload, and those of its headers that are strings,
- * numbers, booleans or collections of them. Headers that begin with {@code nats_}, and Spring's {@code id} and {@code timestamp},
- * describe a message rather than belong to it and stay here.
+ * <p>A value becomes the payload. A Spring {@link Message} supplies both: its payload, and those of its headers that are strings, numbers,
+ * booleans or collections of them. Headers that begin with {@code nats_}, and Spring's {@code id} and {@code timestamp}, are local metadata
+ * and are not sent.
  *
  * @param body the payload; not copied
  * @param headers the headers, null for none
  */
-@SuppressWarnings("ArrayRecordComponent") // it is made to carry the array, and never compared
+@SuppressWarnings("ArrayRecordComponent") // only carries the array, never compared
 public record OutboundMessage(byte[] body, @Nullable Headers headers) {
     private static final String CONTENT_TYPE = "Content-Type";
     private static final String LOCAL_PREFIX = "nats_";
 
     /**
-     * The message for a value or a Spring message.
+     * Creates the message for a value or a Spring message.
      *
-     * @param headers further headers, which win over those of a Spring message; null for none; not changed
+     * @param headers additional headers, which override those of a Spring message; null for none; not modified
      */
     public static OutboundMessage of(@Nullable Object value, @Nullable Headers headers, PayloadConverters converters) {
         boolean isMessage = value instanceof Message<?>;
@@ -84,7 +84,7 @@ public record OutboundMessage(byte[] body, @Nullable Headers headers) {
     /**
      * Sets a header.
      *
-     * @throws IllegalArgumentException if NATS cannot carry it (ADR-4)
+     * @throws IllegalArgumentException if the header is not valid in NATS (ADR-4)
      */
     public static void putHeader(Headers to, String name, List<String> values) {
         try {
@@ -98,9 +98,9 @@ public record OutboundMessage(byte[] body, @Nullable Headers headers) {
     }
 
     /**
-     * Looks whether the server takes so much.
+     * Checks the message size against the server's maximum payload.
      *
-     * @throws PayloadTooLargeException if not: sent nevertheless, it would cost the connection
+     * @throws PayloadTooLargeException if it is too large; sending it would close the connection
      */
     public static void requireFits(Connection connection, String subject, @Nullable Headers headers, byte[] body) {
         long limit = connection.getMaxPayload();

@@ -2,14 +2,17 @@ package dev.natsbroker.spring.support;
 
 import dev.natsbroker.spring.NatsException;
 
-/** A message is larger than the server takes ({@code max_payload}). Nothing was sent. */
+/** Thrown when a message exceeds the server's {@code max_payload}. Nothing was sent. */
 public class PayloadTooLargeException extends NatsException {
     private static final long serialVersionUID = 1L;
 
     private final long size;
     private final long limit;
 
-    /** {@code what}, the beginning of the message, has {@code size} bytes with its headers, where {@code limit} are allowed. */
+    /**
+     * Creates an exception for a message of {@code size} bytes, including headers, that exceeds {@code limit}; {@code what} starts the
+     * exception message.
+     */
     public PayloadTooLargeException(String what, long size, long limit) {
         super(what + " has " + size + " bytes and the server takes at most " + limit
                 + " per message; send less, put it into an object store, or raise the server's max_payload");
@@ -17,12 +20,12 @@ public class PayloadTooLargeException extends NatsException {
         this.limit = limit;
     }
 
-    /** Bytes of payload and headers. */
+    /** Size of the payload and headers in bytes. */
     public long getSize() {
         return size;
     }
 
-    /** Bytes that the server takes. */
+    /** Maximum size that the server accepts, in bytes. */
     public long getLimit() {
         return limit;
     }

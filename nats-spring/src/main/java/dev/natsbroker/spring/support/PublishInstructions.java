@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Headers that tell a server what to do with a message: they are meant for the one that has them, not for what is made of it. */
+/** Headers that instruct the server how to treat a message. They apply only to that message, not to messages derived from it. */
 public final class PublishInstructions {
     private static final Set<String> NAMES =
             Set.of("nats-msg-id", "nats-ttl", "nats-rollup", "nats-incr", "nats-required-api-level");
@@ -14,15 +14,15 @@ public final class PublishInstructions {
 
     private PublishInstructions() {}
 
-    /** Whether the header of this name is one. */
+    /** Whether the given header is a publish instruction. */
     public static boolean contains(String header) {
         String name = header.toLowerCase(Locale.ROOT);
         return NAMES.contains(name) || PREFIXES.stream().anyMatch(name::startsWith);
     }
 
     /**
-     * Removes those from a listener's result that the received message had with the same values. A listener that copies all headers
-     * would otherwise let the sender, say, purge the stream of the results with {@code Nats-Rollup}.
+     * Removes from a listener's result the instructions that were copied unchanged from the received message. A listener that copies all
+     * headers would otherwise let the sender, say, purge the result stream with {@code Nats-Rollup}.
      */
     public static void removeCopied(@Nullable Headers result, @Nullable Headers received) {
         if (result == null || received == null) {

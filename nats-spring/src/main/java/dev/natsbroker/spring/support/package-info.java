@@ -1,4 +1,4 @@
-/** What templates and listeners have in common about messages. */
+/** Message support classes shared by templates and listeners. */
 @NullMarked
 package dev.natsbroker.spring.support;
 

@@ -3,7 +3,7 @@ package dev.natsbroker.spring.topology;
 import io.nats.client.api.ConsumerConfiguration;
 
 /**
- * A durable consumer that the application wants.
+ * Declares a durable consumer.
  *
  * @param stream its stream
  * @param configuration its configuration, with a durable name

@@ -13,30 +13,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks after consumers.
+ * Provisions consumers.
  *
- * @param <D> what says how they are wanted
+ * @param <D> the type that describes the desired consumer
  */
 public abstract class ConsumerProvisioning<D> extends Provisioning<D, ConsumerInfo> {
-    /** Provisions by this connection. */
+    /** Creates a provisioner that uses the given connection. */
     protected ConsumerProvisioning(
             Connection connection, JetStreamOptions options, Provision provision, Wisher wisher) {
         super(connection, options, provision, wisher);
     }
 
-    /** For declared ones. */
+    /** Creates a provisioner for declared consumers. */
     static ConsumerProvisioning<ConsumerDeclaration> ofDeclared(
             Connection connection, JetStreamOptions options, Provision provision) {
         return new Declared(connection, options, provision);
     }
 
-    /** Its stream. */
+    /** Returns the name of the consumer's stream. */
     protected abstract String stream(D wanted);
 
-    /** Its durable name. */
+    /** Returns the consumer's durable name. */
     protected abstract String name(D wanted);
 
-    /** The consumer as it is; null if it is missing. */
+    /** Returns the existing consumer; null if it is missing. */
     public final @Nullable ConsumerInfo find(D wanted) {
         return this.<@Nullable ConsumerInfo>ask(describe(wanted), jetStream -> find(jetStream, wanted));
     }

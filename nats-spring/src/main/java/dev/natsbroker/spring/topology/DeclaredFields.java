@@ -11,14 +11,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The fields that a declared configuration sets, as against those of the configuration on the server. */
+/** Compares the fields that a declared configuration sets with the configuration on the server. */
 final class DeclaredFields {
-    /** Two ways to write the same; a consumer has one of them. */
+    /** Two spellings of the same setting; a consumer has only one of them. */
     private static final Set<String> FILTERS = Set.of("filter_subject", "filter_subjects");
 
     private DeclaredFields() {}
 
-    /** Those that differ. */
+    /** Returns the declared fields that differ. */
     static List<Difference> differences(JsonSerializable declared, JsonSerializable existing) {
         Map<String, JsonValue> wanted = fields(declared);
         Map<String, JsonValue> present = fields(existing);
@@ -32,7 +32,7 @@ final class DeclaredFields {
         return differences;
     }
 
-    /** The existing configuration as JSON, with those in place of its own: the server takes an update as the whole. */
+    /** Overlays the declared fields on the existing configuration, as JSON, because an update replaces the whole configuration. */
     static String over(JsonSerializable existing, JsonSerializable declared) {
         Map<String, JsonValue> fields = fields(existing);
         Map<String, JsonValue> wanted = fields(declared);

@@ -12,19 +12,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams whose number of replicas is not set. They are created with 3 replicas in a JetStream cluster that can place them, and with 1
- * elsewhere; one that exists keeps the replicas that it has.
+ * Support for streams without an explicit replica count. They are created with 3 replicas in a JetStream cluster that can place them, and with
+ * 1 otherwise; an existing stream keeps its replica count.
  */
 public final class DefaultReplicas {
     /**
-     * The client library has no value for "not set", so an entry of the metadata says it. That passes unchanged through whatever hands a
-     * configuration on, and is removed before the server gets it.
+     * The client library has no value for "not set", so a metadata entry marks it. The entry survives any code that passes the configuration
+     * on, and is removed before it is sent to the server.
      */
     private static final String MARK = "dev.natsbroker.default-replicas";
 
     private DefaultReplicas() {}
 
-    /** This configuration with its replicas not set, for a {@link Topology}, a bean, or {@link StreamProvisioning#provision}. */
+    /** Returns the configuration with its replica count marked as unset, for a {@link Topology}, a bean, or {@link StreamProvisioning#provision}. */
     public static StreamConfiguration of(StreamConfiguration configuration) {
         Map<String, String> metadata = metadata(configuration);
         metadata.put(MARK, "true");
@@ -32,10 +32,10 @@ public final class DefaultReplicas {
     }
 
     /**
-     * Creates the stream with the default number of replicas, whatever its configuration says. For this library's own packages.
+     * Creates the stream with the default number of replicas, ignoring the configured number. For internal use.
      *
-     * @param options prefix or domain of JetStream's API, null for the default
-     * @throws TopologyException with the code 10008 while servers that it needs are offline
+     * @param options JetStream API prefix or domain, null for the default
+     * @throws TopologyException with the code 10008 while required servers are offline
      */
     public static StreamInfo create(
             Connection connection, @Nullable JetStreamOptions options, StreamConfiguration configuration)
@@ -51,7 +51,7 @@ public final class DefaultReplicas {
         return metadata(configuration).containsKey(MARK);
     }
 
-    /** What is declared of a stream that exists: replicas that are not set are no difference. */
+    /** Resolves the declaration against an existing stream, so that an unset replica count is not reported as a difference. */
     static StreamConfiguration resolve(StreamConfiguration declared, StreamConfiguration existing) {
         return appliesTo(declared) ? withReplicas(declared, existing.getReplicas()) : declared;
     }

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A field of a stream or consumer that is not as wanted.
+ * A field of a stream or consumer that differs from the desired configuration.
  *
- * @param field the server's name of it
- * @param existing what the server has
- * @param wanted what the application wants
+ * @param field the server's name for the field
+ * @param existing the value on the server
+ * @param wanted the desired value
  */
 public record Difference(String field, String existing, String wanted) implements Serializable {
     static String describe(List<Difference> differences) {

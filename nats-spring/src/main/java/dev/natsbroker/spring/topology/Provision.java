@@ -1,16 +1,16 @@
 package dev.natsbroker.spring.topology;
 
-/** What an application does about a stream or consumer that it wants. */
+/** The provisioning mode for a stream or consumer. */
 public enum Provision {
-    /** Nothing: existing resources are used as they are. */
+    /** No provisioning: existing resources are used as they are. */
     NONE,
 
-    /** It must exist and fit. */
+    /** The resource must exist and match its declaration. */
     VALIDATE,
 
-    /** It is created when it is missing. */
+    /** The resource is created if it is missing. */
     CREATE,
 
-    /** It is created when it is missing, and updated when it does not fit. */
+    /** The resource is created if it is missing, and updated if it does not match. */
     UPDATE
 }

@@ -16,11 +16,11 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.StringUtils;
 
 /**
- * Looks whether a stream or consumer is there and as wanted, and does what the mode says. Its calls block and throw what is below
- * {@link JetStreamException}.
+ * Checks whether a stream or consumer exists and matches the desired configuration, and acts according to the provisioning mode. Calls block
+ * and throw {@link JetStreamException} or a subclass.
  *
- * @param <D> what says how it is wanted
- * @param <I> what the server tells of it
+ * @param <D> the type that describes the desired resource
+ * @param <I> the type of the server's info about the resource
  */
 public abstract class Provisioning<D, I> {
     private static final Logger log = LoggerFactory.getLogger(Provisioning.class);
@@ -30,12 +30,12 @@ public abstract class Provisioning<D, I> {
     private final Provision provision;
     private final Wisher wisher;
 
-    /** Who wants it, and so can be changed instead. */
+    /** The origin of the desired configuration, which the user can change instead of the resource. */
     public enum Wisher {
-        /** A property or a bean; what is not as declared may stay so, unless it is to be validated. */
+        /** A property or a bean; differences are tolerated unless the mode is to validate. */
         DECLARATION("the declaration", "nats.jetstream.provision", false),
 
-        /** A listener, which cannot work with something else. */
+        /** A listener, which cannot work with a different configuration. */
         LISTENER("the listener", "the listener's provision", true);
 
         private final String who;
@@ -49,7 +49,7 @@ public abstract class Provisioning<D, I> {
         }
     }
 
-    /** Provisions by this connection. */
+    /** Creates a provisioner that uses the given connection. */
     protected Provisioning(Connection connection, JetStreamOptions options, Provision provision, Wisher wisher) {
         this.connection = connection;
         this.options = options;
@@ -57,33 +57,33 @@ public abstract class Provisioning<D, I> {
         this.wisher = wisher;
     }
 
-    /** What it is, for people, e.g. {@code stream 'ORDERS'}. */
+    /** Returns a human-readable name of the resource, e.g. {@code stream 'ORDERS'}. */
     protected abstract String describe(D wanted);
 
     /** The existing resource; null if there is none. */
     protected abstract @Nullable I find(JetStreamManagement jetStream, D wanted)
             throws IOException, JetStreamApiException;
 
-    /** In what it is not as wanted. */
+    /** Returns the differences between the desired and the existing resource. */
     protected abstract List<Difference> differences(D wanted, I existing);
 
-    /** Makes it. */
+    /** Creates the resource. */
     protected abstract I create(JetStreamManagement jetStream, D wanted) throws IOException, JetStreamApiException;
 
-    /** Changes it; what is not wanted in any way stays. */
+    /** Updates the resource; unspecified fields are left unchanged. */
     protected abstract I update(JetStreamManagement jetStream, D wanted, I existing)
             throws IOException, JetStreamApiException;
 
     /** A request of the JetStream API. */
     protected interface Question<T extends @Nullable Object> {
-        /** Asks the server. */
+        /** Sends the request. */
         T ask(JetStreamManagement jetStream) throws IOException, JetStreamApiException;
     }
 
     /**
      * Makes sure that the resource exists, as far as the mode allows, and returns it.
      *
-     * @throws TopologyException if it is missing or not as wanted and may not be created or changed, or the server refuses
+     * @throws TopologyException if it is missing or does not match and may not be created or updated, or the server rejects the request
      */
     public final I provision(D wanted) {
         return ask(describe(wanted), jetStream -> {
@@ -152,7 +152,7 @@ public abstract class Provisioning<D, I> {
         }
     }
 
-    /** Asks the server about something, the subject of a sentence if that fails. */
+    /** Sends a request; {@code name} starts the exception message if it fails. */
     protected final <T extends @Nullable Object> T ask(String name, Question<T> question) {
         try {
             return question.ask(connection.jetStreamManagement(options));
@@ -176,7 +176,7 @@ public abstract class Provisioning<D, I> {
         return sentence(name) + " is not as wanted: " + Difference.describe(differences);
     }
 
-    /** The beginning of one. */
+    /** Capitalizes the name for the start of a sentence. */
     private String sentence(String name) {
         return wisher == Wisher.DECLARATION ? "Declared " + name : StringUtils.capitalize(name);
     }

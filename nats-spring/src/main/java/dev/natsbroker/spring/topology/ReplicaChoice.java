@@ -14,11 +14,11 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.StringUtils;
 
 /**
- * Finds out whether a new stream can have three replicas by asking for them: an ordinary account cannot ask how many servers have
- * JetStream, and limits and tags count too. Immutable.
+ * Determines whether a new stream can have three replicas by requesting them: an ordinary account cannot query how many servers have
+ * JetStream, and limits and tags also affect placement. Immutable.
  *
- * @param mayBeClustered false if JetStream is known to be that of a single server
- * @param knownServers how many addresses of servers the client has
+ * @param mayBeClustered false if JetStream is known to run on a standalone server
+ * @param knownServers number of server addresses known to the client
  * @param pause time between two attempts while a server may be joining
  */
 record ReplicaChoice(boolean mayBeClustered, int knownServers, Duration pause) {
@@ -32,7 +32,7 @@ record ReplicaChoice(boolean mayBeClustered, int knownServers, Duration pause) {
     private static final int NOT_AVAILABLE = 10008;
     private static final int NOT_CLUSTERED = 10074;
 
-    /** Limits of the account, resources of the cluster, memory, storage, and no tier for three replicas. */
+    /** Error codes for account limits, insufficient cluster resources, memory or storage, and a missing R3 tier. */
     private static final Set<Integer> NO_RESOURCES = Set.of(10002, 10023, 10028, 10047, 10120);
 
     /** The request that creates the stream. */
@@ -42,7 +42,7 @@ record ReplicaChoice(boolean mayBeClustered, int knownServers, Duration pause) {
 
     static ReplicaChoice on(Connection connection, @Nullable JetStreamOptions options) {
         ServerInfo server = connection.getServerInfo();
-        // A leaf node passes requests on to its hub if it has no JetStream, or if they name another domain.
+        // A leaf node forwards requests to its hub if it has no JetStream, or if they name another domain.
         boolean isLocal = server.isJetStreamAvailable() && (options == null || options.isDefaultPrefix());
         int known = Math.max(
                 server.getConnectURLs().size(),
@@ -50,7 +50,7 @@ record ReplicaChoice(boolean mayBeClustered, int knownServers, Duration pause) {
         return new ReplicaChoice(!isLocal || StringUtils.hasLength(server.getCluster()), known, PAUSE);
     }
 
-    /** Failures that say nothing about the replicas, such as those of an election, are the caller's. */
+    /** Failures unrelated to the replica count, such as those during an election, propagate to the caller. */
     <T> T create(String stream, Creation<T> creation) throws IOException, JetStreamApiException {
         if (!mayBeClustered) {
             return creation.with(1);
@@ -67,7 +67,7 @@ record ReplicaChoice(boolean mayBeClustered, int knownServers, Duration pause) {
         }
     }
 
-    /** A server that has never been a member is not "offline": only the addresses tell a cluster that is forming from one of two servers. */
+    /** A server that has never joined is not "offline", so only the known addresses distinguish a forming cluster from a two-server cluster. */
     private boolean mayBeJoining(JetStreamApiException refusal) {
         return refusal.getApiErrorCode() == NO_PEERS && knownServers >= REPLICAS && !isOffline(refusal);
     }
@@ -111,7 +111,7 @@ record ReplicaChoice(boolean mayBeClustered, int knownServers, Duration pause) {
         return created;
     }
 
-    /** With the code of a cluster that is unavailable for the moment, on which callers try again. */
+    /** Uses the code for a temporarily unavailable cluster, on which callers retry. */
     private static TopologyException offline(String stream, JetStreamApiException refusal) {
         return new TopologyException(
                 "Stream '" + stream + "' cannot get " + REPLICAS + " replicas while servers are offline: "

@@ -13,21 +13,21 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Looks after declared streams, also those with {@link DefaultReplicas}. */
+/** Provisions declared streams, including those with {@link DefaultReplicas}. */
 public final class StreamProvisioning extends Provisioning<StreamConfiguration, StreamInfo> {
     private static final int NAME_IN_USE = 10058;
 
     private final Connection connection;
     private final JetStreamOptions options;
 
-    /** Provisions by this connection. */
+    /** Creates a provisioner that uses the given connection. */
     public StreamProvisioning(Connection connection, JetStreamOptions options, Provision provision) {
         super(connection, options, provision, Wisher.DECLARATION);
         this.connection = connection;
         this.options = options;
     }
 
-    /** The stream of this name as it is; null if it is missing. */
+    /** Returns the existing stream with this name; null if it is missing. */
     public @Nullable StreamInfo find(String name) {
         return this.<@Nullable StreamInfo>ask("stream '" + name + "'", jetStream -> find(jetStream, name));
     }
@@ -70,7 +70,7 @@ public final class StreamProvisioning extends Provisioning<StreamConfiguration, 
         try {
             return DefaultReplicas.create(connection, options, declared);
         } catch (JetStreamApiException e) {
-            // Another instance may have been faster, and have got another number of replicas.
+            // Another instance may have created the stream first, with a different replica count.
             StreamInfo other = e.getApiErrorCode() == NAME_IN_USE ? find(jetStream, declared) : null;
             if (other == null || !differences(declared, other).isEmpty()) {
                 throw e;
@@ -95,7 +95,7 @@ public final class StreamProvisioning extends Provisioning<StreamConfiguration, 
         }
     }
 
-    /** The server sets a window for duplicates of its own, and refuses one that is longer than the age that is declared. */
+    /** The server sets a default duplicate window, and rejects one that is longer than the declared max age. */
     private static StreamConfiguration fitWindow(StreamConfiguration updated, StreamConfiguration declared) {
         Duration age = updated.getMaxAge();
         Duration window = updated.getDuplicateWindow();

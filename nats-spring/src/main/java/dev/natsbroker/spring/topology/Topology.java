@@ -9,20 +9,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an application wants to be there. Key-value and object store buckets are streams too (ADR-8, ADR-20). Immutable.
+ * The streams and consumers that an application declares. Key-value and object store buckets are streams too (ADR-8, ADR-20). Immutable.
  *
- * @param streams streams, and those of buckets, by name
+ * @param streams the streams, including those that back buckets, by name
  * @param consumers consumers
  */
 public record Topology(Map<String, StreamConfiguration> streams, List<ConsumerDeclaration> consumers) {
-    /** Copies both. */
+    /** Copies both collections. */
     public Topology {
         streams = Map.copyOf(streams);
         consumers = List.copyOf(consumers);
     }
 
     /**
-     * Everything that is declared.
+     * Creates a topology from the given declarations.
      *
      * @throws IllegalArgumentException if two streams or buckets have the same name
      */

@@ -4,7 +4,7 @@ import dev.natsbroker.spring.core.JetStreamException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A stream or consumer is missing, not as a declaration or listener wants it, or was refused by the server. */
+/** Thrown when a stream or consumer is missing, does not match its declaration or listener, or was rejected by the server. */
 public class TopologyException extends JetStreamException {
     private static final long serialVersionUID = 1L;
 
@@ -13,7 +13,7 @@ public class TopologyException extends JetStreamException {
     @SuppressWarnings("serial") // an immutable list of records of strings
     private final List<Difference> differences;
 
-    /** The stream or consumer {@code name} is not as wanted. */
+    /** Creates an exception for the stream or consumer {@code name}. */
     public TopologyException(
             String message, String name, List<Difference> differences, int errorCode, @Nullable Throwable cause) {
         super(message, errorCode, cause);
@@ -21,12 +21,12 @@ public class TopologyException extends JetStreamException {
         this.differences = List.copyOf(differences);
     }
 
-    /** What is wrong, e.g. {@code stream 'ORDERS'}. */
+    /** The affected resource, e.g. {@code stream 'ORDERS'}. */
     public String getName() {
         return name;
     }
 
-    /** What is not as wanted; empty if it is something else. */
+    /** The fields that differ; empty if the failure has another cause. */
     public List<Difference> getDifferences() {
         return differences;
     }

@@ -20,16 +20,15 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Brings about the declared streams and consumers when the application starts, in phase {@value #PHASE}: after the connections
- * and before everything that uses them.
+ * Provisions the declared streams and consumers at application startup, in phase {@value #PHASE}: after the connections and before everything
+ * that uses them.
  *
- * <p>The start waits for the work to be done, at most for the given time, and fails if the server refuses something. A server that is
- * away, does not answer, or has no JetStream for the moment, as a cluster that comes up or elects a leader, is asked again. When the
- * time is over the start goes on, and the work is done in the background, again and again after a pause until it succeeds; a failure is
- * logged.
+ * <p>Startup waits for provisioning up to the given time, and fails if the server rejects a declaration. Requests are retried while the server
+ * is unavailable or unresponsive, or JetStream is temporarily unavailable, e.g. while a cluster starts or elects a leader. After the timeout,
+ * startup continues, and provisioning is retried periodically in the background until it succeeds; failures are logged.
  */
 public final class TopologyProvisioner implements SmartLifecycle {
-    /** After the connections, before the listeners. */
+    /** The lifecycle phase: after the connections, before the listeners. */
     public static final int PHASE = DefaultNatsConnectionFactory.PHASE + 1000;
 
     private static final Logger log = LoggerFactory.getLogger(TopologyProvisioner.class);
@@ -39,7 +38,7 @@ public final class TopologyProvisioner implements SmartLifecycle {
     private static final Duration SHORTEST_ANSWER = Duration.ofMillis(500);
     private static final Duration LONGEST_ANSWER = Duration.ofSeconds(30);
 
-    /** Of a cluster: incomplete, not available, cannot handle the request, stream is offline. */
+    /** Transient cluster errors: incomplete, not available, cannot handle the request, stream is offline. */
     private static final Set<Integer> PASSING = Set.of(10004, 10008, 10009, 10118);
 
     private final NatsConnectionFactory connectionFactory;
@@ -50,16 +49,16 @@ public final class TopologyProvisioner implements SmartLifecycle {
     private volatile boolean running;
     private volatile @Nullable Thread late;
     private @Nullable String lastFailure;
-    /** Time for an answer, twice as long after each silence: a slow server must not be slow for ever. */
+    /** The request timeout, doubled after each timeout, so that a slow server eventually succeeds. */
     private Duration answerLimit;
 
-    /** Provisions {@code topology}; {@code wait} is how long the start waits for that. */
+    /** Creates a provisioner for {@code topology}; {@code wait} is how long startup waits for it. */
     public TopologyProvisioner(
             NatsConnectionFactory connectionFactory, Topology topology, Provision provision, Duration wait) {
         this(connectionFactory, topology, provision, wait, PAUSE, FIRST_ANSWER);
     }
 
-    /** The same with a pause before another late attempt, and the time for the first answer. */
+    /** Creates a provisioner with a custom background retry interval and initial request timeout. */
     TopologyProvisioner(
             NatsConnectionFactory connectionFactory,
             Topology topology,
@@ -161,7 +160,7 @@ public final class TopologyProvisioner implements SmartLifecycle {
         }
     }
 
-    /** The same reason is logged once, however often the attempt fails with it. */
+    /** Repeated failures with the same cause are logged only once. */
     private void report(RuntimeException failure) {
         String reason = failure.toString();
         if (!reason.equals(lastFailure)) {

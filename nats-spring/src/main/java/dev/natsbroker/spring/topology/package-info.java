@@ -1,4 +1,4 @@
-/** Streams, consumers and buckets that an application declares, brought about when it starts. */
+/** Declarative streams, consumers and buckets, provisioned at application startup. */
 @NullMarked
 package dev.natsbroker.spring.topology;
 

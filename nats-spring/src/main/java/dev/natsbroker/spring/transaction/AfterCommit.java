@@ -34,7 +34,7 @@ final class AfterCommit implements TransactionSynchronization {
         messages.add(message);
     }
 
-    /** Another transaction begins inside this one. */
+    /** Called when an inner transaction begins. */
     @Override
     public void suspend() {
         TransactionSynchronizationManager.unbindResource(key);
@@ -57,7 +57,7 @@ final class AfterCommit implements TransactionSynchronization {
         messages.subList(kept, messages.size()).clear();
     }
 
-    /** What other synchronizations publish after the commit comes at the end of the list and is sent too. */
+    /** Messages that other synchronizations publish after the commit are appended to the list and sent too. */
     @Override
     public void afterCommit() {
         publish();

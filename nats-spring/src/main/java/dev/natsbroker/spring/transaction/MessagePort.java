@@ -2,7 +2,7 @@ package dev.natsbroker.spring.transaction;
 
 import io.nats.client.Message;
 
-/** Where messages go after the commit: e.g. {@code connection::publish}, or JetStream, which waits until it is stored. */
+/** Sends messages after the commit, e.g. with {@code connection::publish}, or with a JetStream publish that waits until the message is stored. */
 @FunctionalInterface
 public interface MessagePort {
     /**

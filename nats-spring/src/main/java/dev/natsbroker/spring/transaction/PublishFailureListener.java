@@ -3,11 +3,11 @@ package dev.natsbroker.spring.transaction;
 import io.nats.client.Message;
 import java.util.List;
 
-/** Told of messages that could not be published although their transaction is committed. */
+/** Listener for messages that could not be published after their transaction committed. */
 @FunctionalInterface
 public interface PublishFailureListener {
     /**
-     * Publishing has stopped at a message. What came before it is published; whether it is itself may not be known.
+     * Called when publishing stopped at a message. All earlier messages were published; the outcome of this one may be unknown.
      *
      * @param unpublished that message and those after it, in order
      */

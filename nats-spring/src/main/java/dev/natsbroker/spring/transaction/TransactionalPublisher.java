@@ -10,32 +10,31 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Publishes when the current Spring transaction has committed, in the order of the calls, and not at all if it rolls back.
- * A rollback to a savepoint, as of a {@code NESTED} transaction, drops what was published since then. Without a transaction it
- * publishes at once.
+ * Publishes when the current Spring transaction has committed, in the order of the calls, and not at all if it rolls back. A rollback to a
+ * savepoint, as of a {@code NESTED} transaction, discards the messages published since the savepoint. Without a transaction it publishes
+ * immediately.
  *
- * <p>Payloads are converted when {@code publish} is called: what cannot be converted still fails the transaction, and later
- * changes to an object do not show.
+ * <p>Payloads are converted when {@code publish} is called: a conversion failure still fails the transaction, and later changes to the object
+ * have no effect.
  *
- * <p><b>After the commit nothing can be undone.</b> If publishing fails then, it stops at that message, so that none overtakes
- * another; the failure is logged with subject and number of the messages that are not published, and told to the listener. The
- * caller of the transaction sees no exception, for its transaction is committed. If the process dies between commit and
- * publishing, the messages are lost without a trace: who cannot bear that writes them into a table of the same transaction
- * (outbox) and publishes from there.
+ * <p><b>After the commit nothing can be undone.</b> If publishing fails then, it stops at that message, to preserve order; the failure is
+ * logged with the subject and the number of unpublished messages, and reported to the listener. The caller of the transaction sees no
+ * exception, because the transaction has committed. If the process dies between commit and publishing, the messages are lost without a trace:
+ * if that is not acceptable, write them to an outbox table in the same transaction and publish from there.
  *
- * <p>Thread-safe; bound to the transaction of the calling thread. Reactive transactions are not seen.
+ * <p>Thread-safe; bound to the transaction of the calling thread. Reactive transactions are not supported.
  */
 public final class TransactionalPublisher {
     private final MessagePort port;
     private final PayloadConverters converters;
     private final PublishFailureListener listener;
 
-    /** A publisher whose failures after the commit are only logged. */
+    /** Creates a publisher that only logs failures after the commit. */
     public TransactionalPublisher(MessagePort port, PayloadConverters converters) {
         this(port, converters, (unpublished, cause) -> {});
     }
 
-    /** A publisher that tells of failures after the commit. */
+    /** Creates a publisher that reports failures after the commit to a listener. */
     public TransactionalPublisher(MessagePort port, PayloadConverters converters, PublishFailureListener listener) {
         this.port = port;
         this.converters = converters;
@@ -48,8 +47,7 @@ public final class TransactionalPublisher {
     }
 
     /**
-     * Publishes a value, or a Spring {@code Message}, with further headers to a subject; the content type is added if it is
-     * missing.
+     * Publishes a value, or a Spring {@code Message}, with additional headers to a subject; the content type is added if it is missing.
      *
      * @throws NatsException if there is no transaction and publishing fails; with one, see above
      */

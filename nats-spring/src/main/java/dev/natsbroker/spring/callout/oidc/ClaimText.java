@@ -5,19 +5,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Claims of a token, and texts with <code>{claim}</code> in them. */
+/** Looks up token claims and expands <code>{claim}</code> placeholders. */
 final class ClaimText {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{([^{}]+)}");
 
-    /** A claim never makes a subject wider than one token: it may hold what the user has chosen. */
+    /** A claim may hold user-chosen input, so it must never expand to more than one literal subject token. */
     private static final Pattern TOKEN = Pattern.compile("[^\\s.*>]+");
 
     private ClaimText() {}
 
     /**
-     * A claim that the token does not have as it must be.
+     * Thrown when a claim is missing or has an unusable value.
      *
-     * <p>The message has no value: it goes to the log of the server.
+     * <p>The message omits the value, because it is written to the server log.
      */
     static final class UnusableClaimException extends Exception {
         private static final long serialVersionUID = 1L;
@@ -39,17 +39,17 @@ final class ClaimText {
                 : null;
     }
 
-    @SuppressWarnings("unchecked") // JSON has no other keys
+    @SuppressWarnings("unchecked") // JSON keys are always strings
     private static Map<String, Object> strings(Map<?, ?> object) {
         return (Map<String, Object>) object;
     }
 
-    /** {@code text} with a value for each claim, to check the rest of it. */
+    /** Replaces each placeholder in {@code text} with a sample value, so that the rest can be validated. */
     static String example(String text) {
         return PLACEHOLDER.matcher(text).replaceAll("x");
     }
 
-    /** {@code text} with the values of the claims that it names. */
+    /** Replaces the placeholders in {@code text} with the values of their claims. */
     static String fill(String text, Map<String, Object> claims) throws UnusableClaimException {
         Matcher placeholder = PLACEHOLDER.matcher(text);
         StringBuilder filled = new StringBuilder();

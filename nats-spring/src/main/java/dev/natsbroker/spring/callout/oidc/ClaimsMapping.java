@@ -14,15 +14,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From the claims of a token to a user with an account and permissions. Account and subjects may have <code>{claim}</code> in them.
- * A user may do nothing that neither {@code everybody} nor a role allows.
+ * Maps the claims of a token to a user with an account and permissions. The account and subjects may contain <code>{claim}</code>
+ * placeholders. Anything that neither {@code everybody} nor a role grants is denied.
  *
- * @param userClaim claim with the name of the user
- * @param rolesClaim claim with the roles, a list or text with blanks between them; may be a path such as
- *     {@code realm_access.roles}
- * @param everybody what all tokens give
- * @param roles what roles give in addition; of several that name an account the first one decides, and roles of other accounts
- *     then give nothing
+ * @param userClaim the claim that holds the user name
+ * @param rolesClaim the claim that holds the roles, as a list or a space-separated string; may be a path such as {@code realm_access.roles}
+ * @param everybody the grant for all tokens
+ * @param roles additional grants by role; the first role that names an account selects it, and roles of other accounts are then ignored
  */
 public record ClaimsMapping(String userClaim, String rolesClaim, Grant everybody, Map<String, Grant> roles) {
     /** Copies the roles, in their order. */
@@ -31,14 +29,14 @@ public record ClaimsMapping(String userClaim, String rolesClaim, Grant everybody
     }
 
     /**
-     * What a token or a role gives.
+     * The account and permissions granted by a token or a role.
      *
-     * @param account the account; null or empty for that of everybody
+     * @param account the account; null or empty for the account of the {@code everybody} grant
      * @param publish subjects to publish to
      * @param subscribe subjects to subscribe to
      */
     public record Grant(@Nullable String account, List<String> publish, List<String> subscribe) {
-        /** Copies the lists, and checks the subjects before the first client comes. */
+        /** Copies the lists, and validates the subjects before the first client connects. */
         public Grant {
             account = account == null || account.isBlank() ? null : account;
             publish = List.copyOf(publish);
@@ -50,7 +48,7 @@ public record ClaimsMapping(String userClaim, String rolesClaim, Grant everybody
         }
     }
 
-    /** The user that the claims of a valid token stand for, or why there is none. */
+    /** Returns the user for the claims of a valid token, or a refusal with the reason. */
     AuthDecision decide(Map<String, Object> claims) {
         try {
             return user(claims);

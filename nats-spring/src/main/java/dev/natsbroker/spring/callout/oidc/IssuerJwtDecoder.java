@@ -37,10 +37,10 @@ import org.springframework.security.oauth2.jwt.NimbusJwtDecoder;
 import org.springframework.util.Assert;
 
 /**
- * Checks tokens of an issuer whose keys it finds by discovery, as Spring Security's own decoders do, but for logins to a server: it
- * asks the issuer when the first token comes, so that an application starts without it; a token with an unknown key makes it ask again
- * only twice in five seconds, whoever sends such tokens; known keys are used on while the issuer is down; and nobody waits longer than
- * the time-out. Thread-safe.
+ * Validates tokens with issuer keys found through discovery, like Spring Security's decoders, but tuned for authenticating connections. The
+ * issuer is first contacted when a token arrives, so the application can start without it. Tokens with an unknown key trigger at most two key
+ * requests in five seconds, regardless of their sender. Cached keys remain in use while the issuer is down, and no caller waits longer than
+ * the timeout. Thread-safe.
  */
 public final class IssuerJwtDecoder implements JwtDecoder {
     private static final String DISCOVERY = "/.well-known/openid-configuration";
@@ -54,14 +54,14 @@ public final class IssuerJwtDecoder implements JwtDecoder {
     private final HttpClient http;
     private final AtomicReference<@Nullable Discovery> discovery = new AtomicReference<>();
 
-    /** Asking the issuer where its keys are: under way, done, or failed. */
+    /** A discovery request for the issuer's key location: pending, completed or failed. */
     private record Discovery(long started, CompletableFuture<JwtDecoder> decoder) {}
 
     /**
-     * A decoder.
+     * Creates a decoder for the given issuer.
      *
-     * @param issuer URL of the issuer, as tokens have it in {@code iss}
-     * @param audiences a token has to be for one of them
+     * @param issuer URL of the issuer, as in the {@code iss} claim
+     * @param audiences accepted audiences; a token must have one of them
      * @param timeout for each request to the issuer
      */
     public IssuerJwtDecoder(String issuer, List<String> audiences, Duration timeout) {

@@ -21,7 +21,7 @@ import org.springframework.security.oauth2.jwt.JwtException;
 import org.springframework.security.oauth2.jwt.JwtValidationException;
 
 /**
- * Lets clients in that send an access token as their token or password. Their connections end when the token expires; a token
+ * Authenticates clients that send an access token as their token or password. Their connections are closed when the token expires; a token
  * without an expiration time is rejected. Thread-safe.
  */
 public final class OidcAuthCallout {
@@ -32,17 +32,17 @@ public final class OidcAuthCallout {
     private final AtomicBoolean issuerIsAway = new AtomicBoolean();
 
     /**
-     * A service.
+     * Creates the auth callout service.
      *
-     * @param decoder checks tokens: signature, issuer, audience and time
-     * @param mapping says what they allow
+     * @param decoder validates the signature, issuer, audience and timestamps of tokens
+     * @param mapping maps claims to permissions
      */
     public OidcAuthCallout(JwtDecoder decoder, ClaimsMapping mapping) {
         this.decoder = decoder;
         this.mapping = mapping;
     }
 
-    /** Decides about a client; the server waits two seconds by default. */
+    /** Authenticates and authorizes a client; the server's timeout is two seconds by default. */
     @AuthCallout(timeout = "${nats.auth-callout.oidc.timeout:1500ms}")
     public AuthDecision decide(AuthRequest request) {
         AuthRequest.Credentials credentials = request.credentials();
@@ -61,7 +61,8 @@ public final class OidcAuthCallout {
             return refuseWithoutKeys(e);
         }
         reportIssuer(null);
-        // Checked here, whatever the decoder is: Spring Security's accept a token without an expiration time.
+        // Checked here regardless of the decoder: Spring Security's decoders accept a token without an expiration
+        // time.
         Instant expires = jwt.getExpiresAt();
         if (expires == null) {
             return AuthDecision.refuse(
@@ -86,7 +87,7 @@ public final class OidcAuthCallout {
         return AuthDecision.refuse("the issuer of access tokens cannot be asked for its keys");
     }
 
-    /** Says once that clients are refused, and once that it is over: there may be many. */
+    /** Logs only the start and the end of an issuer outage, since many clients may be rejected during it. */
     private void reportIssuer(@Nullable Throwable failure) {
         boolean away = failure != null;
         if (issuerIsAway.get() == away || !issuerIsAway.compareAndSet(!away, away)) {

@@ -1,4 +1,4 @@
-/** A callout service that lets clients in by the access tokens of an OpenID Connect provider. */
+/** An auth callout service that authenticates clients with the access tokens of an OpenID Connect provider. */
 @NullMarked
 package dev.natsbroker.spring.callout.oidc;
 

@@ -7,17 +7,17 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Acknowledgement of a message, or of all messages of a batch, by a handler with {@link AckMode#MANUAL}. The first call that
- * settles counts, later ones do nothing.
+ * Handle for acknowledging a message, or all messages of a batch, with {@link AckMode#MANUAL}. Only the first call that settles a message
+ * takes effect.
  *
- * <p>Thread-safe, and usable after the handler has returned. The container signals progress only while the handler runs; who
- * keeps it longer than the ack wait calls {@link #inProgress()}.
+ * <p>Thread-safe, and usable after the handler has returned. The container signals progress only while the handler runs; code that holds the
+ * message longer than the ack wait must call {@link #inProgress()}.
  */
 public interface Ack {
     /**
-     * Settles a message that was fetched from a consumer, not received by a listener, in the same way.
+     * Creates a handle for a message that was fetched from a consumer rather than received by a listener.
      *
-     * @param confirmTimeout longest wait of {@link #ackSync()}
+     * @param confirmTimeout the timeout of {@link #ackSync()}
      */
     static Ack of(Message message, Duration confirmTimeout) {
         return new Delivery(
@@ -28,9 +28,9 @@ public interface Ack {
     }
 
     /**
-     * Settles some messages of a batch, and leaves the others to the listener.
+     * Creates a handle for a subset of a batch, leaving the other messages to the listener.
      *
-     * @param batch what a {@link JetStreamBatchHandler} was given
+     * @param batch the handle passed to a {@link JetStreamBatchHandler}
      * @param indexes of the messages in the batch, from 0
      */
     static Ack ofSome(Ack batch, List<Integer> indexes) {
@@ -40,30 +40,28 @@ public interface Ack {
         throw new IllegalArgumentException(batch + " is not the acknowledgement that a batch handler was given");
     }
 
-    /** The message is done. Does not wait for the server. */
+    /** Acknowledges the message without waiting for the server. */
     void ack();
 
     /**
-     * The message is done, and the server has confirmed it when this returns; waits for the confirmation at most for the
-     * listener's confirm timeout.
+     * Acknowledges the message and waits for the server's confirmation, up to the listener's confirm timeout.
      *
-     * @throws NatsTimeoutException if the server has not confirmed in time; the message is not settled, and may be acknowledged
-     *     again
+     * @throws NatsTimeoutException if the server has not confirmed in time; the message is not settled, and may be acknowledged again
      */
     void ackSync();
 
-    /** The message is to be delivered again at once. */
+    /** Negatively acknowledges the message, requesting immediate redelivery. */
     void nak();
 
-    /** The message is to be delivered again after {@code delay}. */
+    /** Negatively acknowledges the message, requesting redelivery after {@code delay}. */
     void nak(Duration delay);
 
-    /** The message is never to be delivered again, for {@code reason}, which the server's advisory carries. */
+    /** Terminates the message, so that it is not redelivered. The server's advisory includes {@code reason}. */
     void term(String reason);
 
-    /** The handler is still at it: the ack wait begins again. */
+    /** Signals that processing is in progress, which resets the ack wait timer. */
     void inProgress();
 
-    /** Whether {@link #ack}, {@link #nak} or {@link #term} was called, of a batch: for each message. */
+    /** Whether {@link #ack}, {@link #nak} or {@link #term} was called; for a batch, on every message. */
     boolean isSettled();
 }

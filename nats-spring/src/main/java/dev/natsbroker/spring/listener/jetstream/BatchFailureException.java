@@ -4,14 +4,14 @@ import dev.natsbroker.spring.NatsException;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Some messages of a batch failed, each for its own reason; the others are done. */
+/** Thrown by a batch handler to report that specific messages failed, each with its own cause; the other messages succeeded. */
 public class BatchFailureException extends NatsException {
     private static final long serialVersionUID = 1L;
 
     @SuppressWarnings("serial") // a TreeMap
     private final Map<Integer, Throwable> failures;
 
-    /** An exception for the messages at these indexes of the batch, from 0. */
+    /** Creates an exception with the failures by zero-based index in the batch. */
     public BatchFailureException(Map<Integer, ? extends Throwable> failures) {
         super(
                 failures.size() + " messages of a batch failed",
@@ -19,7 +19,7 @@ public class BatchFailureException extends NatsException {
         this.failures = new TreeMap<>(failures);
     }
 
-    /** What happened to the message at each index that failed. */
+    /** The failures by index in the batch. */
     public Map<Integer, Throwable> getFailures() {
         return failures;
     }

@@ -24,8 +24,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes so that the message has arrived when the call returns: in a stream, which confirms it, when one takes the subject, and
- * otherwise at whoever is subscribed. The calls block. Thread-safe.
+ * Publishes with confirmation: when the call returns, the message has been stored by the stream that captures its subject or, without one, has
+ * reached the subscribers. Calls block. Thread-safe.
  */
 final class ConfirmedPublisher {
     private static final int SUBJECTS_KNOWN_MAX = 1_000;
@@ -36,7 +36,7 @@ final class ConfirmedPublisher {
     private final JetStreamOptions options;
     private final Duration timeout;
 
-    /** Subjects that a stream takes, so that not every message has to ask. */
+    /** Caches which subjects a stream captures, to avoid a lookup per message. */
     private final Map<String, Boolean> stored = new ConcurrentHashMap<>();
 
     ConfirmedPublisher(JetStreamOptions options, Duration timeout) {
@@ -45,11 +45,11 @@ final class ConfirmedPublisher {
     }
 
     /**
-     * Publishes.
+     * Publishes a message.
      *
-     * @param messageId by which a stream sees, within its duplicate window, that it has the message
-     * @return whether a stream stored it
-     * @throws NatsException if it has not arrived, or that is not known
+     * @param messageId the id for deduplication within the stream's duplicate window
+     * @return whether a stream stored the message
+     * @throws NatsException if the message was not delivered, or the outcome is unknown
      */
     boolean publish(
             Connection connection, String subject, @Nullable Headers headers, byte[] payload, String messageId) {
@@ -85,7 +85,7 @@ final class ConfirmedPublisher {
         }
     }
 
-    /** The stream takes less than the server. */
+    /** The stream's size limit is lower than the server's. */
     private PayloadTooLargeException tooLarge(Connection connection, String subject, long size) {
         try {
             JetStreamManagement jsm = connection.jetStreamManagement(options);
@@ -113,8 +113,8 @@ final class ConfirmedPublisher {
     }
 
     /**
-     * The server says at once when nobody is subscribed, and always before it answers the flush; both go through the connection's
-     * reader, so that the refusal is in the subscription's queue when the flush has returned.
+     * The server sends "no responders" immediately, and always before it responds to the flush. Both pass through the connection's reader, so
+     * that status is in the subscription's queue when the flush returns.
      */
     private void publishToSubscribers(Connection connection, String subject, @Nullable Headers headers, byte[] payload)
             throws TimeoutException, InterruptedException {

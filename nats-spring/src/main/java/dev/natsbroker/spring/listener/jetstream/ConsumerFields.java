@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Settings of a listener as fields of a consumer, under the server's names. */
+/** Maps listener settings to consumer configuration fields, using the server's field names. */
 final class ConsumerFields {
     private ConsumerFields() {}
 
-    /** Puts into {@code builder} what the listener wants; the rest stays as it is. */
+    /** Applies the listener's settings to {@code builder}, leaving other fields unchanged. */
     static void apply(ConsumerSettings wanted, AckPolicy ackPolicy, ConsumerConfiguration.Builder builder) {
         if (wanted.consumer() != null) {
             builder.durable(wanted.consumer()).name(wanted.consumer());
@@ -54,7 +54,7 @@ final class ConsumerFields {
         return wanted.deliverGroup() != null ? wanted.deliverGroup() : wanted.consumer();
     }
 
-    /** What of an existing consumer is not as the listener wants it. */
+    /** Returns the fields of an existing consumer that differ from the listener's settings. */
     static List<Difference> differences(ConsumerSettings wanted, AckPolicy ackPolicy, ConsumerConfiguration existing) {
         Differences found = new Differences();
         boolean push = existing.getDeliverSubject() != null;
@@ -89,7 +89,7 @@ final class ConsumerFields {
         return subjects == null ? new TreeSet<>() : new TreeSet<>(subjects);
     }
 
-    /** Differences found so far; a wanted null is no wish. */
+    /** Collects differences; a desired value of null means unspecified. */
     private static final class Differences {
         private final List<Difference> list = new ArrayList<>();
 

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Makes sure that a listener's stream and consumer are there and fit. Stateless but for its settings; its calls block. */
+/** Ensures that a listener's stream and consumer exist and match its settings. Stateless apart from those settings; calls block. */
 final class ConsumerProvisioner extends ConsumerProvisioning<ConsumerSettings> {
     private final Connection connection;
     private final ConsumerSettings settings;
@@ -66,15 +66,15 @@ final class ConsumerProvisioner extends ConsumerProvisioning<ConsumerSettings> {
     }
 
     /**
-     * The consumer, as the listener wants it.
+     * Provisions the consumer according to the listener's settings.
      *
-     * @throws TopologyException if it is missing or does not fit, and may not be created or updated
+     * @throws TopologyException if it is missing or does not match, and may not be created or updated
      */
     ConsumerInfo consumer() {
         return provision(settings);
     }
 
-    /** The consumer as it is; null if it, or the whole stream, is missing. */
+    /** The existing consumer; null if it or its stream is missing. */
     @Nullable
     ConsumerInfo find() {
         try {

@@ -9,25 +9,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consumer that a listener needs. What is null is left to the server when the consumer is created, and is not compared with
- * one that exists.
+ * The consumer settings of a listener. Null values use the server's default when the consumer is created, and are not compared with an
+ * existing consumer.
  *
  * @param stream name of the stream
  * @param consumer durable name; null only for {@link DeliveryMode#ORDERED}
  * @param mode how messages are delivered
- * @param filterSubjects subjects to which messages are restricted; none for all of the stream
+ * @param filterSubjects the filter subjects; empty for the whole stream
  * @param deliverPolicy where a new consumer starts
  * @param startSequence stream sequence for {@link DeliverPolicy#ByStartSequence}
  * @param startTime time for {@link DeliverPolicy#ByStartTime}
- * @param ackWait after which the server delivers again what was not acknowledged
- * @param maxAckPending how many messages may wait for their acknowledgement
- * @param maxDeliver how many times the server delivers a message; it gives up then, and the listener makes a dead letter of it
- * @param headersOnly whether messages come without their payload
- * @param replayPolicy at once, or with the original pauses
+ * @param ackWait time after which the server redelivers an unacknowledged message
+ * @param maxAckPending maximum number of unacknowledged messages
+ * @param maxDeliver maximum number of deliveries of a message, after which the listener dead-letters it
+ * @param headersOnly whether messages are delivered without their payload
+ * @param replayPolicy whether messages are replayed instantly or at their original rate
  * @param deliverGroup queue group for {@link DeliveryMode#PUSH}; null for the consumer's name
- * @param description for people
- * @param provision what the listener does about the consumer
- * @param inactiveThreshold how long the server keeps the consumer while nobody uses it; null for ever
+ * @param description a human-readable description
+ * @param provision how the consumer is provisioned
+ * @param inactiveThreshold how long the server retains an inactive consumer; null for no limit
  */
 public record ConsumerSettings(
         String stream,
@@ -46,7 +46,7 @@ public record ConsumerSettings(
         @Nullable String description,
         Provision provision,
         @Nullable Duration inactiveThreshold) {
-    /** Checks what belongs together. */
+    /** Validates that the settings are consistent. */
     public ConsumerSettings {
         filterSubjects = List.copyOf(filterSubjects);
         if (stream.isBlank()) {
@@ -70,7 +70,7 @@ public record ConsumerSettings(
         }
     }
 
-    /** A consumer that the server keeps for ever. */
+    /** Creates settings for a consumer without an inactive threshold. */
     public ConsumerSettings(
             String stream,
             @Nullable String consumer,
@@ -106,7 +106,7 @@ public record ConsumerSettings(
                 null);
     }
 
-    /** No server answers for other names (ADR-6): the API has them in its subjects. */
+    /** The API subjects contain the names, so a request with an invalid name (ADR-6) would get no response. */
     private static void requireName(String what, String name) {
         boolean fine = name.chars().allMatch(c -> c > ' ' && c != 127 && ".*>/\\".indexOf(c) < 0);
         if (!fine) {
@@ -120,12 +120,12 @@ public record ConsumerSettings(
         return new Builder(stream, consumer);
     }
 
-    /** The consumer for people. */
+    /** Returns a human-readable description of the consumer. */
     String describe() {
         return (consumer == null ? "ordered consumer" : "consumer '" + consumer + "'") + " of stream '" + stream + "'";
     }
 
-    /** Builds settings; what is not set is left to the server. Not thread-safe. */
+    /** Builder for consumer settings; unset values use the server's defaults. Not thread-safe. */
     public static final class Builder {
         private final String stream;
         private final @Nullable String consumer;
@@ -155,7 +155,7 @@ public record ConsumerSettings(
             return this;
         }
 
-        /** Subjects to which messages are restricted. */
+        /** Sets the filter subjects. */
         public Builder filterSubjects(String... values) {
             this.filterSubjects = List.of(values);
             return this;
@@ -181,31 +181,31 @@ public record ConsumerSettings(
             return this;
         }
 
-        /** After which the server delivers again what was not acknowledged. */
+        /** Sets the time after which the server redelivers an unacknowledged message. */
         public Builder ackWait(@Nullable Duration value) {
             this.ackWait = value;
             return this;
         }
 
-        /** How many messages may wait for their acknowledgement. */
+        /** Sets the maximum number of unacknowledged messages. */
         public Builder maxAckPending(@Nullable Integer value) {
             this.maxAckPending = value;
             return this;
         }
 
-        /** How many times the server delivers a message. */
+        /** Sets the maximum number of deliveries of a message. */
         public Builder maxDeliver(@Nullable Integer value) {
             this.maxDeliver = value;
             return this;
         }
 
-        /** Whether messages come without their payload. */
+        /** Sets whether messages are delivered without their payload. */
         public Builder headersOnly(@Nullable Boolean value) {
             this.headersOnly = value;
             return this;
         }
 
-        /** At once, or with the original pauses. */
+        /** Sets whether messages are replayed instantly or at their original rate. */
         public Builder replayPolicy(@Nullable ReplayPolicy value) {
             this.replayPolicy = value;
             return this;
@@ -217,25 +217,25 @@ public record ConsumerSettings(
             return this;
         }
 
-        /** A description for people. */
+        /** Sets a human-readable description. */
         public Builder description(@Nullable String value) {
             this.description = value;
             return this;
         }
 
-        /** What the listener does about the consumer; {@link Provision#CREATE} if not set. */
+        /** Sets how the consumer is provisioned; {@link Provision#CREATE} if not set. */
         public Builder provision(Provision value) {
             this.provision = value;
             return this;
         }
 
-        /** How long the server keeps the consumer while nobody uses it; for ever if not set. */
+        /** Sets how long the server retains an inactive consumer; no limit if not set. */
         public Builder inactiveThreshold(@Nullable Duration value) {
             this.inactiveThreshold = value;
             return this;
         }
 
-        /** The settings. */
+        /** Builds the settings. */
         public ConsumerSettings build() {
             return new ConsumerSettings(
                     stream,

@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** Counts of a container. Thread-safe. */
+/** The counters of a container. Thread-safe. */
 final class Counters {
-    /** Counts of what goes through handlers, for all kinds of listeners alike. */
+    /** Handler counters, common to all kinds of listeners. */
     final ListenerCounters handled;
 
     final LongAdder received = new LongAdder();
@@ -22,13 +22,13 @@ final class Counters {
         this.handled = handled;
     }
 
-    /** Deliveries that are queued or at the handler; what a source looks at before it asks for more. */
+    /** Deliveries that are queued or being processed; a source checks this before it requests more. */
     final AtomicInteger inFlight = new AtomicInteger();
 
     /** Messages that the consumer had not delivered when it was set up; -1 if not known. */
     volatile long initialLag = -1;
 
-    /** The last message that came, which knows how many are left. */
+    /** The last received message, whose metadata has the pending count. */
     volatile @Nullable Message last;
 
     /** Messages that the consumer has not delivered yet; -1 if not known. */

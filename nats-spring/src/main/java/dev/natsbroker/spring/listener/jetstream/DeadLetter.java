@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A message that nobody could handle, and why. */
-@SuppressWarnings("ArrayRecordComponent") // made to carry the payload, never compared
+/** A message that could not be processed, and the reason. */
+@SuppressWarnings("ArrayRecordComponent") // only carries the payload, never compared
 record DeadLetter(
         String stream,
         String consumer,
@@ -54,12 +54,12 @@ record DeadLetter(
                         + "' without an acknowledgement"));
     }
 
-    /** Id by which the stream of dead letters sees that it has this one. */
+    /** The message id by which the dead letter stream deduplicates this dead letter. */
     String messageId() {
         return "dead-letter." + stream + "." + consumer + "." + sequence;
     }
 
-    /** The subject for this one; {@code template} may have placeholders. */
+    /** Expands the placeholders of {@code template} to the subject for this dead letter. */
     String subject(String template) {
         return template.replace("{stream}", stream)
                 .replace("{consumer}", consumer)
@@ -67,8 +67,8 @@ record DeadLetter(
     }
 
     /**
-     * The original's headers, and those that say what happened, in at most {@code limit} bytes: the longest of the original's are
-     * left out and named instead, and last the text of the cause. What says which message it was is always there.
+     * Returns the original headers plus the dead letter headers, within {@code limit} bytes. To fit, the longest original headers are omitted
+     * and listed by name, and finally the exception message. The headers that identify the message are always included.
      */
     Headers headersWithin(long limit) {
         Headers all = identity();
@@ -102,7 +102,7 @@ record DeadLetter(
         return all;
     }
 
-    /** Whether there was room; headers that are there already stay. */
+    /** Returns whether the header fit; existing headers are retained. */
     private static boolean putWithin(long limit, Headers all, String name, List<String> values) {
         if (all.containsKey(name)) {
             return true;
@@ -119,7 +119,7 @@ record DeadLetter(
         return header.getValue().stream().mapToInt(String::length).sum();
     }
 
-    /** What of a text a header can hold. */
+    /** Reduces a string to a valid header value. */
     private static String headerText(String text) {
         String line = text.replaceAll("\\s+", " ").strip();
         String ascii = new String(line.getBytes(StandardCharsets.US_ASCII), StandardCharsets.US_ASCII)

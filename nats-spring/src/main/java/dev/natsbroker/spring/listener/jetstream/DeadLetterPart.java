@@ -7,20 +7,19 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A dead letter, or a part of one that is too large to be sent at once: the headers, which each part has, and a piece of the
- * payload.
+ * A dead letter, or one part of a dead letter that is too large for a single message. Each part has the headers and a chunk of the payload.
  *
- * @param id by which the stream of dead letters sees that it has this part
+ * @param id the message id by which the dead letter stream deduplicates this part
  */
-@SuppressWarnings("ArrayRecordComponent") // made to carry the payload, never compared
+@SuppressWarnings("ArrayRecordComponent") // only carries the payload, never compared
 record DeadLetterPart(Headers headers, byte[] payload, String id) {
-    /** Room for the id and the number of the part, which come to the headers. */
+    /** Space reserved for the id and part number headers. */
     private static final int ROOM = 100;
 
-    /** What a stream takes (err_code 10097); a message that is stored has its headers within it. */
+    /** Maximum header size that a stream accepts (err_code 10097); the headers of a stored message are within it. */
     private static final int HEADERS_MAX = 65_535;
 
-    /** The letter in messages of at most {@code limit} bytes; one larger message if not even the headers fit. */
+    /** Splits the dead letter into messages of at most {@code limit} bytes; returns one oversized message if not even the headers fit. */
     static List<DeadLetterPart> of(DeadLetter letter, long limit) {
         byte[] payload = letter.payload();
         String id = letter.messageId();

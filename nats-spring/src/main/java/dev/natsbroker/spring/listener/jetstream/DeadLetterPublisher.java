@@ -12,7 +12,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Publishes messages that nobody could handle, with headers that say why. The calls block. Thread-safe. */
+/** Publishes messages that could not be processed, with headers that describe the failure. Calls block. Thread-safe. */
 public final class DeadLetterPublisher {
     private static final Logger log = LoggerFactory.getLogger(DeadLetterPublisher.class);
 
@@ -20,11 +20,11 @@ public final class DeadLetterPublisher {
     private final ConfirmedPublisher publisher;
 
     /**
-     * A publisher.
+     * Creates a publisher.
      *
      * @param template subject of dead letters, in which {@code {stream}}, {@code {consumer}} and {@code {subject}} are replaced
      * @param options API prefix or domain
-     * @param timeout longest wait for the confirmation that a letter has arrived
+     * @param timeout maximum time to wait for a dead letter to be confirmed
      */
     public DeadLetterPublisher(String template, JetStreamOptions options, Duration timeout) {
         this.template = template;
@@ -32,20 +32,20 @@ public final class DeadLetterPublisher {
     }
 
     /**
-     * Publishes a message of a stream as a dead letter; it has arrived when this returns, and the message may be ended.
+     * Publishes a stream message as a dead letter. When this returns, it has been delivered and the original may be terminated.
      *
-     * @param cause why nobody could handle it
-     * @throws NatsException if it has not arrived, or that is not known
+     * @param cause why the message could not be processed
+     * @throws NatsException if the dead letter was not delivered, or the outcome is unknown
      */
     public void publish(Message message, Throwable cause) {
         publish(message.getConnection(), DeadLetter.of(message, cause));
     }
 
     /**
-     * Publishes a dead letter; it has arrived when this returns. One that is larger than the server or the stream takes goes in
-     * parts. A second time does no harm within the duplicate window of the stream that takes it.
+     * Publishes a dead letter and waits until it is delivered. It is split into parts if it exceeds the size limit of the server or the
+     * stream. Idempotent within the duplicate window of the dead letter stream.
      *
-     * @throws NatsException if it has not, or that is not known
+     * @throws NatsException if the dead letter was not delivered, or the outcome is unknown
      */
     void publish(Connection connection, DeadLetter letter) {
         String subject = letter.subject(template);
@@ -56,9 +56,9 @@ public final class DeadLetterPublisher {
     }
 
     /**
-     * Dead letters that come back to the listener would go round for ever.
+     * Prevents an endless loop of dead letters back to the listener.
      *
-     * @throws JetStreamException if the subject is among those that it receives
+     * @throws JetStreamException if the listener consumes the dead letter subject
      */
     void requireOutside(StreamInfo stream, ConsumerSettings consumer, String listener) {
         String named = template.replace("{stream}", consumer.stream())
@@ -78,7 +78,7 @@ public final class DeadLetterPublisher {
         }
     }
 
-    /** In messages of at most {@code limit} bytes, or of less when the server says that it takes less. */
+    /** Publishes in messages of at most {@code limit} bytes, or smaller ones if the server reports a lower limit. */
     private boolean publishWithin(long limit, Connection connection, String subject, DeadLetter letter) {
         try {
             boolean stored = true;

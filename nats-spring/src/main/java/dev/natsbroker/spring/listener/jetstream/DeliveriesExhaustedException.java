@@ -2,11 +2,11 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsException;
 
-/** The cause of a dead letter that the server gave up on: its consumer's max deliver was reached without an acknowledgement. */
+/** The cause of a dead letter for a message that reached its consumer's max deliver without being acknowledged. */
 public class DeliveriesExhaustedException extends NatsException {
     private static final long serialVersionUID = 1L;
 
-    /** An exception with a message. */
+    /** Creates an exception with the given message. */
     public DeliveriesExhaustedException(String message) {
         super(message);
     }

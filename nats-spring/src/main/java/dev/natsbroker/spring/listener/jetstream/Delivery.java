@@ -13,10 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A message that the server has delivered, and what became of it. Settled once, by whoever comes first.
+ * A delivered message and its acknowledgment state. It is settled once; the first caller wins.
  *
- * <p>Thread-safe. The lock orders a progress signal before the acknowledgement that ends it: after a nak with a delay it would
- * move the redelivery.
+ * <p>Thread-safe. The lock orders a progress signal before the final acknowledgment: sent after a delayed nak, it would shift the redelivery.
  */
 final class Delivery implements Ack {
     private static final Logger log = LoggerFactory.getLogger(Delivery.class);
@@ -35,7 +34,7 @@ final class Delivery implements Ack {
         this.signalledNanos = nowNanos;
     }
 
-    /** A delivery that is none: it ends a worker. */
+    /** Returns a sentinel that terminates a worker. */
     static Delivery end() {
         return new Delivery(
                 NatsMessage.builder().subject("end").build(),
@@ -45,10 +44,10 @@ final class Delivery implements Ack {
     }
 
     /**
-     * What all deliveries of a consumer have in common.
+     * Settings shared by all deliveries of a consumer.
      *
      * @param acknowledged false if the consumer's ack policy is none
-     * @param confirmTimeout longest wait of {@link Ack#ackSync()}
+     * @param confirmTimeout the timeout of {@link Ack#ackSync()}
      */
     record DeliverySettings(boolean acknowledged, Duration confirmTimeout) {}
 
@@ -56,7 +55,7 @@ final class Delivery implements Ack {
         return message;
     }
 
-    /** How many times the server has delivered this message, with this time. */
+    /** How many times the server has delivered this message, including this delivery. */
     long deliveries() {
         return message.metaData().deliveredCount();
     }
@@ -144,7 +143,7 @@ final class Delivery implements Ack {
         signalProgress(System.nanoTime());
     }
 
-    /** Signals progress if the last signal is older than {@code intervalNanos}; leaves it when the delivery is being settled. */
+    /** Signals progress if the last signal is older than {@code intervalNanos}; skipped while the delivery is being settled. */
     void signalProgress(long nowNanos, long intervalNanos) {
         if (nowNanos - signalledNanos >= intervalNanos && lock.tryLock()) {
             try {
@@ -167,17 +166,17 @@ final class Delivery implements Ack {
         }
     }
 
-    /** Whether the server delivers it again when it is given back. */
+    /** Whether the server would redeliver the message after a nak. */
     boolean canGoBack() {
         return settings.acknowledged();
     }
 
-    /** Gives the delivery back to the server for anybody to have at once, if it is not settled. */
+    /** Naks the delivery, unless it is settled, so that the server redelivers it immediately to any instance. */
     void giveBack() {
         try {
             nak();
         } catch (RuntimeException e) {
-            // without a connection; the ack wait does the same later
+            // no connection; the message is redelivered after the ack wait instead
             log.debug("{} could not be given back", this, e);
         }
     }

@@ -3,9 +3,9 @@ package dev.natsbroker.spring.listener.jetstream;
 import java.time.Duration;
 import java.util.List;
 
-/** The acknowledgement of all deliveries of a batch. Thread-safe. */
+/** Acknowledges all deliveries of a batch. Thread-safe. */
 record DeliveryBatch(List<Delivery> deliveries) implements Ack {
-    /** The acknowledgement of those at these indexes. */
+    /** Returns a handle for the deliveries at the given indexes. */
     DeliveryBatch of(List<Integer> indexes) {
         return new DeliveryBatch(indexes.stream().map(deliveries::get).toList());
     }

@@ -1,16 +1,16 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-/** How messages come from a stream to a listener. */
+/** How messages are delivered from a stream to a listener. */
 public enum DeliveryMode {
-    /** A durable consumer from which each instance pulls what it has room for. */
+    /** A durable pull consumer from which each instance pulls as many messages as it has capacity for. */
     PULL,
 
-    /** A durable consumer that the server pushes from, to one of the instances; {@code max ack pending} limits the flow. */
+    /** A durable push consumer that delivers each message to one of the instances; {@code max ack pending} limits the flow. */
     PUSH,
 
     /**
-     * An ephemeral ordered consumer: each instance sees every message in order, without acknowledgement. It is made again
-     * after the last message seen when the connection or the server was away.
+     * An ephemeral ordered consumer: each instance receives every message in order, without acknowledgments. After a connection loss or server
+     * outage, it is recreated to resume after the last received message.
      */
     ORDERED
 }

@@ -2,20 +2,20 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import java.time.Duration;
 
-/** What is done about a message whose handler failed. */
+/** The action to take for a message whose handler failed. */
 public sealed interface ErrorAction {
     /**
-     * It is delivered again.
+     * Redelivers the message.
      *
-     * @param delay after which the server delivers it again
+     * @param delay the delay before the redelivery
      */
     record Retry(Duration delay) implements ErrorAction {}
 
-    /** It goes to the dead letter subject. Without one it is logged as an error and stays in its stream. */
+    /** Publishes the message to the dead letter subject. Without one, the failure is logged as an error and the message stays in its stream. */
     record DeadLetter() implements ErrorAction {}
 
     /**
-     * It is terminated and forgotten.
+     * Terminates the message without dead-lettering it.
      *
      * @param reason for the server's advisory
      */

@@ -9,28 +9,27 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a listener remembers of the messages that its handler failed on and that come again: how often that was, and for which
- * failure it has given one up.
+ * Tracks the failed messages of a listener that will be redelivered: the number of attempts, and the cause if a message is to be
+ * dead-lettered.
  *
- * <p>Design note: the server counts deliveries, and so also those that no handler has seen, because a listener was paused or stopped
- * before their turn. It has no place for a count of calls. So each listener keeps its own, from the first start to the end of the
- * process.
+ * <p>Design note: the server counts deliveries, including those that never reached a handler because the listener was paused or stopped, and
+ * cannot store an attempt count. So each listener keeps its own, from its first start until the process ends.
  *
  * <p>Thread-safe.
  */
 final class FailedMessages {
-    /** More than wait for an acknowledgement at a usual consumer; what is beyond that is counted again. */
+    /** Above the usual max ack pending of a consumer; the count of an evicted message starts over. */
     private static final int REMEMBERED_MAX = 100_000;
 
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** The one that failed longest ago comes first. Guarded by the lock. */
+    /** Ordered by last failure, oldest first. Guarded by the lock. */
     private final Map<Id, Failed> messages = new LinkedHashMap<>();
 
     /** So that listeners without failures need no lock. */
     private volatile boolean empty = true;
 
-    /** A message of the stream; the time tells it from one of a stream that was made again. */
+    /** Identifies a stream message; the timestamp distinguishes it from a message of a recreated stream. */
     private record Id(long sequence, ZonedDateTime stored) {
         static Id of(Message message) {
             return new Id(
@@ -39,22 +38,22 @@ final class FailedMessages {
     }
 
     /**
-     * A message that comes again.
+     * The state of a message that awaits redelivery.
      *
-     * @param calls how often the handler failed on it
-     * @param cause what it is a dead letter for, as soon as that can be published; null if the handler is to try again
-     * @param letters how often the dead letter could not be published
+     * @param calls number of failed handler invocations
+     * @param cause the cause of its pending dead letter; null if the handler is to be retried
+     * @param letters number of failed attempts to publish the dead letter
      */
     record Failed(int calls, @Nullable Throwable cause, int letters) {
         private static final Failed NEVER = new Failed(0, null, 0);
     }
 
-    /** Notes that the handler failed; how often it has now. */
+    /** Records a handler failure; returns the number of failures so far. */
     int countCall(Message message) {
         return change(message, before -> new Failed(before.calls + 1, before.cause, before.letters)).calls;
     }
 
-    /** Notes that the dead letter could not be published, and is all that is left to do; how often that was now. */
+    /** Records a failure to publish the dead letter, the only step that remains; returns the number of such failures so far. */
     int countLetter(Message message, Throwable cause) {
         return change(message, before -> new Failed(before.calls, cause, before.letters + 1)).letters;
     }
@@ -76,7 +75,7 @@ final class FailedMessages {
         }
     }
 
-    /** What a message is given up for, so that no handler is to see it again; null for others. */
+    /** Returns the cause if the message only awaits dead-lettering and must not reach a handler again; null otherwise. */
     @Nullable
     Throwable causeOf(Message message) {
         if (empty) {
@@ -91,7 +90,7 @@ final class FailedMessages {
         }
     }
 
-    /** The message does not come again. */
+    /** Discards the state of a message that will not be redelivered. */
     void forget(Message message) {
         if (empty) {
             return;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Does what the error handler says about a delivery whose handler failed. Thread-safe; publishing a dead letter blocks. */
+/** Applies the error handler's decision to a failed delivery. Thread-safe; publishing a dead letter blocks. */
 final class Failures {
     private static final Logger log = LoggerFactory.getLogger(Failures.class);
 
@@ -56,7 +56,7 @@ final class Failures {
         this.deletesTerminated = retention != RetentionPolicy.Limits;
     }
 
-    /** Whether the server does not deliver the message again, whatever the answer is. */
+    /** Whether this is the last delivery, regardless of how it is acknowledged. */
     boolean isLast(Delivery delivery) {
         return maxDeliver > 0 && delivery.deliveries() >= maxDeliver;
     }
@@ -77,9 +77,9 @@ final class Failures {
     }
 
     /**
-     * Tries again to publish the dead letter of a message that comes only for that.
+     * Retries publishing the dead letter of a message that was redelivered only for that purpose.
      *
-     * @return false if the handler is to see the message
+     * @return false if the message is to be passed to the handler
      */
     boolean giveUpAgain(Delivery delivery) {
         Throwable cause = messages.causeOf(delivery.message());
@@ -101,7 +101,7 @@ final class Failures {
         try {
             ErrorAction action = errorHandler.onFailure(delivery.message(), failure, calls);
             return action instanceof ErrorAction.Retry && isLast(delivery) ? new ErrorAction.DeadLetter() : action;
-        } catch (Throwable e) { // also errors: the thread is needed
+        } catch (Throwable e) { // including errors: the thread must survive
             log.error("The error handler of listener '{}' failed on {}", listener, delivery, e);
             return new ErrorAction.Retry(retryInterval);
         }
@@ -174,7 +174,7 @@ final class Failures {
         end(delivery, "dead letter: " + failure);
     }
 
-    /** It is the only copy. The handler does not see it again before the next process. */
+    /** The stream has the only copy. The handler does not receive the message again until the process restarts. */
     private void leaveInStream(Delivery delivery, Throwable failure) {
         if (messages.countLetter(delivery.message(), failure) == 1) {
             log.error(
@@ -188,7 +188,7 @@ final class Failures {
         delivery.nak(KEPT_DELAY);
     }
 
-    /** The message comes again until its dead letter can be published. */
+    /** The message is redelivered until its dead letter can be published. */
     private void keep(Delivery delivery, Throwable failure, NatsException reason) {
         if (!acknowledged) {
             log.error(
@@ -210,7 +210,7 @@ final class Failures {
                     retryInterval,
                     reason.getMessage(),
                     failure);
-        } else if (Integer.bitCount(tries) == 1) { // ever more seldom: there may be many, for days
+        } else if (Integer.bitCount(tries) == 1) { // log less and less often: there may be many, for days
             log.warn("Dead letter of {} could not be published {} times: {}", delivery, tries, reason.getMessage());
         }
         log.debug("Dead letter of {} could not be published", delivery, reason);

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Messages on their way from a source to the handlers, and the threads at the handlers.
+ * The queue of messages between a source and the handlers, and the worker threads that process it.
  *
- * <p>Thread-safe: one thread accepts, the workers take, and the owner's lock guards the changes of state.
+ * <p>Thread-safe: one thread enqueues, the workers dequeue, and the owner's lock guards state changes.
  */
 final class Handling implements Worker.WorkerListener {
     private static final Logger log = LoggerFactory.getLogger(Handling.class);
@@ -38,25 +38,25 @@ final class Handling implements Worker.WorkerListener {
     private final Delivery end = Delivery.end();
     private final CountDownLatch ended;
 
-    /** Without acknowledgements nothing but this limits how much is queued. */
+    /** Without acknowledgments, this is the only bound on the queue. */
     private final @Nullable Room room;
 
-    /** Whether what is refused comes again. */
+    /** Whether a rejected message will be received again. */
     private final boolean ordered;
 
-    /** Where an ordered consumer goes on. */
+    /** The sequence after which an ordered consumer resumes. */
     private final AtomicLong lastSequence;
 
     private volatile State state = State.CLOSED;
     private volatile boolean stopping;
 
-    /** What becomes of a message that comes. */
+    /** Determines what happens to an incoming message. */
     private enum State {
-        /** It goes to the handlers. */
+        /** The message is passed to the handlers. */
         RECEIVING,
-        /** It is kept, and goes back when the source has closed. */
+        /** The message is held, and returned to the server once the source has closed. */
         HOLDING,
-        /** It goes back at once. */
+        /** The message is returned to the server immediately. */
         CLOSED
     }
 
@@ -86,12 +86,12 @@ final class Handling implements Worker.WorkerListener {
         workers.forEach(executor::execute);
     }
 
-    /** From now on messages go to the handlers. */
+    /** Starts passing messages to the handlers. */
     void receive() {
         state = State.RECEIVING;
     }
 
-    /** From now on messages are kept, also those that wait for a handler, unless they {@linkplain #mustStay must be handled here}. */
+    /** Starts holding messages, including queued ones, unless they {@linkplain #mustStay must be handled here}. */
     void hold() {
         state = State.HOLDING;
         List<Delivery> waiting = new ArrayList<>();
@@ -99,12 +99,12 @@ final class Handling implements Worker.WorkerListener {
         waiting.forEach(delivery -> (mustStay(delivery) ? queue : parked).add(delivery));
     }
 
-    /** Nobody would get it: there are no acknowledgements, or the server has delivered it for the last time. */
+    /** Whether the message would not be redelivered: there are no acknowledgments, or this is its last delivery. */
     private boolean mustStay(Delivery delivery) {
         return !acknowledged || failures.isLast(delivery);
     }
 
-    /** Gives back what was kept, so that other instances get it at once. */
+    /** Returns the held messages to the server, so that other instances receive them immediately. */
     void giveBack() {
         state = State.CLOSED;
         List<Delivery> lost = new ArrayList<>();
@@ -136,9 +136,9 @@ final class Handling implements Worker.WorkerListener {
     }
 
     /**
-     * Takes a message from the source. Called by one thread at a time.
+     * Accepts a message from the source. Called by one thread at a time.
      *
-     * @return false if there is no room and the source can get the message again
+     * @return false if the queue is full and the source can get the message again
      */
     boolean accept(Message message) {
         if (room != null && !isRoom(room)) {
@@ -160,7 +160,7 @@ final class Handling implements Worker.WorkerListener {
         return true;
     }
 
-    /** Waits for room as long as the container receives: at its end nothing more follows, and the server has given this away. */
+    /** Waits for capacity while the container is receiving. When it stops, no more messages follow, and the server will not redeliver this one. */
     private boolean isRoom(Room permits) {
         try {
             while (state == State.RECEIVING) {
@@ -177,7 +177,7 @@ final class Handling implements Worker.WorkerListener {
         return !ordered;
     }
 
-    /** Places in the queue; there may be less than none, which those who leave make up for. */
+    /** Permits for the queue's capacity; the count may go negative until enough messages have left. */
     private static final class Room extends Semaphore {
         private static final long serialVersionUID = 1;
 
@@ -190,7 +190,7 @@ final class Handling implements Worker.WorkerListener {
         }
     }
 
-    /** Signals progress for all messages here for which nobody has done so for {@code interval}. */
+    /** Signals progress for all held messages whose last signal is older than {@code interval}. */
     void signalProgress(long nowNanos, Duration interval) {
         long nanos = interval.toNanos();
         queue.forEach(delivery -> signalProgress(delivery, nowNanos, nanos));
@@ -227,8 +227,8 @@ final class Handling implements Worker.WorkerListener {
     }
 
     /**
-     * Ends the workers after what they are at, and without acknowledgements after what is queued. The source must be closed.
-     * Interrupts them after {@code limit}.
+     * Stops the workers after their current message or, without acknowledgments, after the queued messages. The source must be closed.
+     * Interrupts the workers after {@code limit}.
      */
     void stop(Duration limit) {
         workers.forEach(worker -> queue.add(end));
@@ -248,7 +248,7 @@ final class Handling implements Worker.WorkerListener {
         giveBack();
     }
 
-    /** Nothing is left to the workers but their end, also to those that go on although interrupted, when they come back. */
+    /** Leaves only the end markers in the queue, so that workers that ignored the interrupt also terminate when they return. */
     private void leaveNothing() {
         queue.drainTo(parked);
         parked.removeIf(delivery -> delivery == end);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A subscription whose end loses nothing that the server has sent. Thread-safe but for {@link #subscribe}. */
+/** A subscription that is drained on close, so that no message from the server is lost. Thread-safe except for {@link #subscribe}. */
 final class Inbound {
     private static final Logger log = LoggerFactory.getLogger(Inbound.class);
     private static final Duration DRAIN = Duration.ofSeconds(5);
@@ -22,7 +22,8 @@ final class Inbound {
 
     Inbound(Connection connection, MessageHandler handler) {
         this.connection = connection;
-        // 0 is no limit: the container limits what it asks for, and what is dropped here would wait for its ack wait
+        // 0 means no limit: the container bounds what it requests, and a dropped message would be delayed by its ack
+        // wait
         this.dispatcher = connection.createDispatcher(handler);
         dispatcher.setPendingLimits(0, 0);
     }
@@ -36,12 +37,12 @@ final class Inbound {
         }
     }
 
-    /** Publishes a request whose answers come here. */
+    /** Publishes a request whose replies go to this subscription. */
     void request(String subject, byte[] payload) {
         connection.publish(subject, inbox, payload);
     }
 
-    /** Unsubscribes, and returns when what the server had sent until then has been handled. */
+    /** Unsubscribes, and returns when all messages that the server had already sent have been handled. */
     void close() {
         if (!dispatcher.isActive()) {
             return;
@@ -52,7 +53,7 @@ final class Inbound {
             return;
         }
         try {
-            // its flush waits for its turn, the end of the drain does not
+            // only the drain's flush is serialized, not the wait for its completion
             RoundTrips.inTurn(connection, DRAIN, () -> dispatcher.drain(DRAIN))
                     .get(DRAIN.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {

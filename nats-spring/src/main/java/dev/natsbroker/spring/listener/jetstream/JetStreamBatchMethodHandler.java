@@ -16,31 +16,28 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Calls a method for each batch, with the messages that can be read; those that cannot are failures of their own and hold up
- * nothing. Thread-safe.
- */
+/** Invokes a method for each batch with the messages that can be converted; the others fail individually without blocking the batch. Thread-safe. */
 public final class JetStreamBatchMethodHandler implements JetStreamBatchHandler {
     private final ListenerInvoker invoker;
     private final ElementReader reader;
 
-    /** Makes elements of the method's list out of messages. Thread-safe. */
+    /** Converts messages to elements of the method's list argument. Thread-safe. */
     @FunctionalInterface
     public interface ElementReader {
         /**
-         * The element; null for a message without payload, where the method allows that.
+         * Returns the element; null for a message without payload, where the method allows that.
          *
-         * @throws InvalidMessageException if the message cannot become one
+         * @throws InvalidMessageException if the message cannot be converted
          */
         @Nullable
         Object read(Message message);
     }
 
     /**
-     * A handler.
+     * Creates a handler.
      *
-     * @param method made with {@link Ack} and {@link List} as provided types
-     * @param timeout how long a call may take; null for no limit
+     * @param method created with {@link Ack} and {@link List} as provided types
+     * @param timeout the timeout per invocation; null for no limit
      */
     public JetStreamBatchMethodHandler(
             String listenerId, ListenerMethod method, @Nullable Duration timeout, ElementReader reader) {
@@ -104,7 +101,7 @@ public final class JetStreamBatchMethodHandler implements JetStreamBatchHandler 
         }
     }
 
-    /** The elements of a batch for handler methods; headers are those that all have in common. */
+    /** A batch as a Spring message for handler methods; it has the headers common to all elements. */
     private static final class Batch extends ListenerMessage {
         private final Message first;
         private final List<@Nullable Object> elements;

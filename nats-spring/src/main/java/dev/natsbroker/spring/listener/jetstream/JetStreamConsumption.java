@@ -25,10 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is between the start and the stop of a container: a consumer, the messages that came from it, the threads at the handlers.
- * It sets the consumer up again when it is lost. Used once.
+ * One run of a container, from start to stop: the consumer, its received messages and the worker threads. Recreates the consumer if it is
+ * lost. Single-use.
  *
- * <p>Thread-safe: the lock guards the opening and closing of the source, which wait for the server.
+ * <p>Thread-safe: the lock guards opening and closing the source, which block on the server.
  */
 final class JetStreamConsumption implements Recovery.Target {
     private static final Logger log = LoggerFactory.getLogger(JetStreamConsumption.class);
@@ -84,12 +84,12 @@ final class JetStreamConsumption implements Recovery.Target {
     }
 
     /**
-     * What a container gives to each of its consumptions.
+     * The collaborators that a container passes to each run.
      *
-     * @param observer makes observations of what the workers do
-     * @param lastSequence last message of an ordered consumer, so that the next one goes on after it
-     * @param failedMessages what is known of messages that come again
-     * @param onFailure told when it cannot consume, once for each reason
+     * @param observer observes handler invocations
+     * @param lastSequence last sequence of an ordered consumer, after which the next one resumes
+     * @param failedMessages the state of failed messages that await redelivery
+     * @param onFailure notified when consuming is not possible, once per reason
      */
     record Parts(
             ConsumerSettings consumer,
@@ -118,11 +118,11 @@ final class JetStreamConsumption implements Recovery.Target {
     }
 
     /**
-     * Begins to consume.
+     * Starts consuming.
      *
-     * @return false if that is not possible now, and it goes on trying in the background
-     * @throws NatsException if it is not possible and the policy is not to try again
-     * @throws RuntimeException if it will never be possible; nothing is left behind in both cases
+     * @return false if that is not possible yet and is being retried in the background
+     * @throws NatsException if it is not possible and the policy is not to retry
+     * @throws RuntimeException if it will never be possible; all resources are released in both cases
      */
     boolean start() {
         try {
@@ -165,7 +165,7 @@ final class JetStreamConsumption implements Recovery.Target {
                 deadLetters.requireOutside(stream, consumer, settings.id());
             }
             if (stream.getStreamState().getLastSequence() < lastSequence.get()) {
-                // the stream was made again and counts from 1 again
+                // the stream was recreated and its sequences restart at 1
                 lastSequence.set(OrderedSource.FROM_FIRST);
             }
             failures.setRetention(stream.getConfiguration().getRetentionPolicy());
@@ -232,7 +232,7 @@ final class JetStreamConsumption implements Recovery.Target {
                 : new PullSource(connection, info, settings, counters.inFlight, sink);
     }
 
-    /** Ends receiving; what has come and is not at a handler goes back to the server. */
+    /** Stops receiving; messages that no handler is processing are returned to the server. */
     @Override
     public void close() {
         lock.lock();
@@ -249,7 +249,7 @@ final class JetStreamConsumption implements Recovery.Target {
         }
     }
 
-    /** Takes no messages until {@link #resume}; handlers that run go on. */
+    /** Accepts no messages until {@link #resume}; running handlers continue. */
     void pause() {
         paused = true;
         close();
@@ -260,7 +260,7 @@ final class JetStreamConsumption implements Recovery.Target {
         recovery.begin("it is resumed");
     }
 
-    /** Ends everything; handlers that run may take {@code limit}, then they are interrupted. */
+    /** Stops consuming; running handlers are interrupted after {@code limit}. */
     void stop(Duration limit) {
         stopped.countDown();
         close();
@@ -278,7 +278,7 @@ final class JetStreamConsumption implements Recovery.Target {
         flush();
     }
 
-    /** Acknowledgements must be on their way before the connection is closed. */
+    /** Acknowledgments must be sent before the connection is closed. */
     private void flush() {
         try {
             if (connection.getStatus() == Connection.Status.CONNECTED) {
@@ -316,7 +316,7 @@ final class JetStreamConsumption implements Recovery.Target {
                 open.tick(now);
             }
         } catch (RuntimeException e) {
-            // one that escapes would end the ticks
+            // an uncaught exception would stop the ticks
             log.warn("Tick of listener '{}' failed", settings.id(), e);
         }
     }
@@ -354,7 +354,7 @@ final class JetStreamConsumption implements Recovery.Target {
         return recovery.lastFailure();
     }
 
-    /** Takes messages from a source. */
+    /** Receives messages from a source. */
     private final class Incoming implements MessageSource.Sink {
         @Override
         public boolean accept(Message message) {

@@ -2,15 +2,15 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import io.nats.client.Message;
 
-/** Decides what is done about messages whose handler failed; {@link RetrySettings} is the usual one. Thread-safe. */
+/** Strategy for handling messages whose handler failed; {@link RetrySettings} is the usual implementation. Thread-safe. */
 @FunctionalInterface
 public interface JetStreamErrorHandler {
     /**
-     * Decides. Called on the thread of the handler.
+     * Returns the action to take for a failed message. Called on the handler's thread.
      *
-     * @param failure what the handler threw
-     * @param attempts how many times the handlers of this listener have failed on the message, this one included; how many times the
-     *     server has delivered it says {@code message.metaData()}
+     * @param failure the handler's exception
+     * @param attempts number of times this listener has failed on the message, including this time; for the server's delivery count, see
+     *     {@code message.metaData()}
      */
     ErrorAction onFailure(Message message, Throwable failure, long attempts);
 }

@@ -8,12 +8,12 @@ import io.nats.client.impl.NatsJetStreamMetaData;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A message of a stream as handler methods see it. */
+/** Adapts a stream message for handler methods. */
 public final class JetStreamInboundMessage extends InboundMessage {
     private final Ack ack;
 
     /**
-     * A view of {@code message}.
+     * Creates a view of {@code message}.
      *
      * @param pattern the filter subject that it matches, for {@code @DestinationVariable}; null if there are no variables to find
      * @param ack for handlers that acknowledge
@@ -30,7 +30,7 @@ public final class JetStreamInboundMessage extends InboundMessage {
     @Override
     protected void collectHeaders(Map<String, Object> target) {
         super.collectHeaders(target);
-        // the reply subject is where acknowledgements go: not for replies
+        // the reply subject is for acknowledgments, not for replies
         target.remove(NatsHeaders.REPLY_TO);
         NatsJetStreamMetaData about = getNativeMessage().metaData();
         target.put(NatsHeaders.STREAM, about.getStream());

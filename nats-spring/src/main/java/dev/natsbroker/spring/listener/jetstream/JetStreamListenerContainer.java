@@ -14,15 +14,14 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 /**
- * Consumes from a stream and calls a handler for each message or batch. Every message is handled at least once, except with
- * {@link AckMode#NONE} and {@link DeliveryMode#ORDERED}: what a handler fails on comes again, and in the end goes to the dead
- * letter subject.
+ * Listener container that consumes from a stream and invokes a handler for each message or batch. Delivery is at least once, except with
+ * {@link AckMode#NONE} and {@link DeliveryMode#ORDERED}: a failed message is redelivered and finally published to the dead letter subject.
  *
- * <p>Paused or stopped, it gives back what waits for a handler, so that other instances have it at once; handlers that run may
- * end, and what they handled is acknowledged. It consumes on when the connection or the broker was away, and sets its consumer up
- * again when that is gone.
+ * <p>When paused or stopped, it naks its queued messages, so that other instances receive them immediately; running handlers are allowed to
+ * finish, and their messages are acknowledged. It resumes after a connection loss or broker outage, and recreates its consumer if that is
+ * gone.
  *
- * <p>Thread-safe once started; the setters are for before.
+ * <p>Thread-safe once started; call the setters before starting it.
  */
 public final class JetStreamListenerContainer extends AbstractNatsListenerContainer {
     private final ConsumerSettings consumer;
@@ -39,7 +38,7 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
     private volatile @Nullable JetStreamConsumption consumption;
     private volatile @Nullable String startFailure;
 
-    /** A container that handles messages one by one. */
+    /** Creates a container that handles messages one by one. */
     public JetStreamListenerContainer(
             NatsConnectionFactory connectionFactory,
             ConsumerSettings consumer,
@@ -49,7 +48,7 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
         this(connectionFactory, consumer, settings, autoStartup, new Worker.Handlers(handler, null));
     }
 
-    /** A container that handles messages in batches. */
+    /** Creates a container that handles messages in batches. */
     public JetStreamListenerContainer(
             NatsConnectionFactory connectionFactory,
             ConsumerSettings consumer,
@@ -82,28 +81,31 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
     }
 
     /**
-     * Runs the handlers: one task for each of the concurrency, as long as the listener runs, and now and then one that sets the
-     * consumer up. A task must not wait for another. A thread for each task if not set.
+     * Sets the executor for the handlers. It runs as many long-lived tasks as the concurrency, and occasionally one that sets up the consumer,
+     * so it must not queue tasks. Defaults to a thread per task.
      */
     public void setExecutor(Executor executor) {
         this.executor = executor;
     }
 
-    /** Signals progress and watches the consumer; its tasks are short. Best shared by all listeners; one thread if not set. */
+    /**
+     * Sets the scheduler for the short tasks that signal progress and monitor the consumer. Best shared by all listeners; a single thread by
+     * default.
+     */
     public void setScheduler(ScheduledExecutorService scheduler) {
         this.scheduler = scheduler;
     }
 
-    /** Watches the processing of messages; nothing if not set. */
+    /** Sets the observation for message processing; none by default. */
     public void setObservation(ListenerObservation observation) {
         this.observation = observation;
     }
 
     /**
-     * Makes sure that the stream and the consumer are there, as a start does, but takes no messages: the consumer keeps
-     * those that are published from now on. Waits for the connection and the server.
+     * Provisions the stream and the consumer as a start does, but without consuming; the consumer retains the messages published from now on.
+     * Blocks for the connection and the server.
      *
-     * @throws NatsException if there is no connection, or the consumer is not as wanted and may not be created or changed
+     * @throws NatsException if there is no connection, or the consumer does not match the settings and may not be created or updated
      */
     public void provision() {
         ConsumerProvisioner provisioner =
@@ -195,7 +197,7 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
         return lag < 0 ? null : lag;
     }
 
-    /** What it has done with which message counts, beyond {@link #getSnapshot()}. */
+    /** Returns JetStream-specific state and counters, in addition to {@link #getSnapshot()}. */
     public JetStreamListenerState getJetStreamState() {
         JetStreamConsumption running = consumption;
         return new JetStreamListenerState(

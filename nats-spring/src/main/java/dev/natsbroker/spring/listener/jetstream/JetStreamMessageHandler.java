@@ -6,9 +6,9 @@ import io.nats.client.Message;
 @FunctionalInterface
 public interface JetStreamMessageHandler {
     /**
-     * Handles a message. An exception makes it a failure: see {@link JetStreamErrorHandler}.
+     * Handles a message. An exception fails the message; see {@link JetStreamErrorHandler}.
      *
-     * @param ack for {@link AckMode#MANUAL}; with the other modes the container does it
+     * @param ack for {@link AckMode#MANUAL}; with the other modes the container acknowledges
      */
     void onMessage(Message message, Ack ack) throws Exception;
 }

@@ -13,8 +13,8 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls a method for each message. A result that comes later is waited for, so that the message is acknowledged when it is there;
- * it is published before the acknowledgement. Thread-safe.
+ * Invokes a method for each message. It waits for an asynchronous result, and publishes the result before the message is acknowledged.
+ * Thread-safe.
  */
 public final class JetStreamMethodHandler implements JetStreamMessageHandler {
     private final List<SubjectPattern> patterns;
@@ -22,12 +22,12 @@ public final class JetStreamMethodHandler implements JetStreamMessageHandler {
     private final ResultPublisher results;
 
     /**
-     * A handler.
+     * Creates a handler.
      *
-     * @param method made with {@link Ack} as a provided type
-     * @param timeout how long a call may take; null for no limit
+     * @param method created with {@link Ack} as a provided type
+     * @param timeout the timeout per invocation; null for no limit
      * @param patterns filter subjects of the listener, for {@code @DestinationVariable}
-     * @param sendTo where results go
+     * @param sendTo the subjects to publish results to
      */
     public JetStreamMethodHandler(
             ListenerMethod method,

@@ -6,14 +6,14 @@ import dev.natsbroker.spring.listener.ListenerObservation.Scope;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import io.nats.client.Message;
 
-/** Has the calls of a container's handler observed. */
+/** Wraps a container's handler invocations in observations. */
 record ListenerObserver(ListenerObservation observation, NatsListenerContainer container, String source) {
     /** A call of a handler. */
     interface Call {
         void run() throws Exception;
     }
 
-    @SuppressWarnings("try") // the scope is only there to be closed
+    @SuppressWarnings("try") // the scope variable is only used by try-with-resources
     void observe(Message message, Call call) throws Exception {
         if (observation == ListenerObservation.NONE) {
             call.run();

@@ -4,11 +4,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Makes schedulers for progress signals: one thread, which is there only while something is scheduled. */
+/** Creates schedulers for progress signals, each with one thread that exists only while a task is scheduled. */
 public final class ListenerScheduler {
     private ListenerScheduler() {}
 
-    /** A scheduler that need not be closed. */
+    /** Creates a scheduler that need not be closed. */
     public static ScheduledExecutorService create() {
         ScheduledThreadPoolExecutor scheduler = new ScheduledThreadPoolExecutor(1, task -> {
             Thread thread = new Thread(task, "nats-listener-watch");

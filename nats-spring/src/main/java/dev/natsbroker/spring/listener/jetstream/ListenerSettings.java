@@ -5,25 +5,25 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a listener works on what its consumer delivers.
+ * The message processing settings of a JetStream listener.
  *
  * @param id name of the listener, for logs and threads
- * @param ackMode who acknowledges
+ * @param ackMode the acknowledgment mode
  * @param concurrency threads that handle messages; messages stay in order only with 1
- * @param prefetch messages that the listener holds at most, those at its handlers included; at least the concurrency
- * @param batchSize largest batch, for batch handlers and {@link AckMode#BATCH}
- * @param batchWait longest wait from the first message of a batch until the batch is handled
+ * @param prefetch maximum number of messages that the listener holds, including those being processed; at least the concurrency
+ * @param batchSize maximum batch size, for batch handlers and {@link AckMode#BATCH}
+ * @param batchWait maximum time from the first message of a batch until the batch is handled
  * @param progress whether the listener signals progress for messages that it holds
- * @param errorHandler decides about failures
- * @param deadLetterSubject subject of dead letters, in which {@code {stream}}, {@code {consumer}} and {@code {subject}} are
- *     replaced; null for none
- * @param confirmTimeout longest wait for a confirmation by the server
- * @param shutdownTimeout longest wait for running handlers when the listener stops
- * @param startupFailurePolicy what happens when the listener cannot begin to consume
- * @param retryInterval pause between attempts to consume
- * @param pullExpires how long the server keeps a request for messages; the server shows its life by heartbeats
- *     at a sixth of it; a push consumer that is quiet for a third of it is looked after
- * @param jetStreamOptions API prefix or domain, and the time limit of its requests
+ * @param errorHandler handles failures
+ * @param deadLetterSubject subject of dead letters, in which {@code {stream}}, {@code {consumer}} and {@code {subject}} are replaced; null for
+ *     none
+ * @param confirmTimeout maximum time to wait for a confirmation from the server
+ * @param shutdownTimeout maximum time to wait for running handlers when the listener stops
+ * @param startupFailurePolicy what happens when the listener cannot start consuming
+ * @param retryInterval interval between attempts to consume
+ * @param pullExpires expiration of a pull request; the idle heartbeat is a sixth of it, and a push consumer that is idle for a third of it is
+ *     checked for existence
+ * @param jetStreamOptions API prefix or domain, and the request timeout
  */
 public record ListenerSettings(
         String id,
@@ -41,7 +41,7 @@ public record ListenerSettings(
         Duration retryInterval,
         Duration pullExpires,
         JetStreamOptions jetStreamOptions) {
-    /** Checks the ranges. */
+    /** Validates the value ranges. */
     public ListenerSettings {
         atLeast("Concurrency", concurrency, 1);
         atLeast("Prefetch", prefetch, concurrency);
@@ -84,31 +84,31 @@ public record ListenerSettings(
             this.id = id;
         }
 
-        /** Who acknowledges; {@link AckMode#AUTO} if not set. */
+        /** Sets the acknowledgment mode; {@link AckMode#AUTO} if not set. */
         public Builder ackMode(AckMode value) {
             this.ackMode = value;
             return this;
         }
 
-        /** Threads that handle messages; 1 if not set. */
+        /** Sets the number of threads that handle messages; 1 if not set. */
         public Builder concurrency(int value) {
             this.concurrency = value;
             return this;
         }
 
-        /** Messages that the listener holds at most; 500 if not set. */
+        /** Sets the maximum number of messages that the listener holds; 500 if not set. */
         public Builder prefetch(int value) {
             this.prefetch = value;
             return this;
         }
 
-        /** Largest batch; 100 if not set. */
+        /** Sets the maximum batch size; 100 if not set. */
         public Builder batchSize(int value) {
             this.batchSize = value;
             return this;
         }
 
-        /** Longest wait to fill a batch; 50 ms if not set. */
+        /** Sets the maximum time to wait for a batch to fill; 50 ms if not set. */
         public Builder batchWait(Duration value) {
             this.batchWait = value;
             return this;
@@ -120,25 +120,25 @@ public record ListenerSettings(
             return this;
         }
 
-        /** Decides about failures; {@link RetrySettings#DEFAULT} if not set. */
+        /** Sets the error handler; {@link RetrySettings#DEFAULT} if not set. */
         public Builder errorHandler(JetStreamErrorHandler value) {
             this.errorHandler = value;
             return this;
         }
 
-        /** Subject of dead letters; none if not set. */
+        /** Sets the dead letter subject; none if not set. */
         public Builder deadLetterSubject(@Nullable String value) {
             this.deadLetterSubject = value;
             return this;
         }
 
-        /** Longest wait for a confirmation; 5 s if not set. */
+        /** Sets the maximum time to wait for a confirmation; 5 s if not set. */
         public Builder confirmTimeout(Duration value) {
             this.confirmTimeout = value;
             return this;
         }
 
-        /** Longest wait for running handlers; 10 s if not set. */
+        /** Sets the maximum time to wait for running handlers; 10 s if not set. */
         public Builder shutdownTimeout(Duration value) {
             this.shutdownTimeout = value;
             return this;
@@ -150,13 +150,13 @@ public record ListenerSettings(
             return this;
         }
 
-        /** Pause between attempts to consume; 2 s if not set. */
+        /** Sets the interval between attempts to consume; 2 s if not set. */
         public Builder retryInterval(Duration value) {
             this.retryInterval = value;
             return this;
         }
 
-        /** How long the server keeps a request for messages; 30 s if not set. */
+        /** Sets the expiration of pull requests; 30 s if not set. */
         public Builder pullExpires(Duration value) {
             this.pullExpires = value;
             return this;
@@ -168,7 +168,7 @@ public record ListenerSettings(
             return this;
         }
 
-        /** The settings. */
+        /** Builds the settings. */
         public ListenerSettings build() {
             return new ListenerSettings(
                     id,

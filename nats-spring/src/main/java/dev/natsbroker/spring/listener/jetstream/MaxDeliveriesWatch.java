@@ -21,10 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes dead letters of messages that the server gave up on, which it says by an advisory. One of the instances that share a
- * consumer does it. An advisory that nobody hears is lost; the message then stays in its stream.
+ * Dead-letters messages that have reached max deliver, which the server reports with an advisory. Only one of the instances that share a
+ * consumer handles it. An advisory without a subscriber is lost; the message then stays in its stream.
  *
- * <p>Works on a dispatcher thread of its own.
+ * <p>Runs on its own dispatcher thread.
  */
 final class MaxDeliveriesWatch {
     private static final Logger log = LoggerFactory.getLogger(MaxDeliveriesWatch.class);
@@ -111,7 +111,7 @@ final class MaxDeliveriesWatch {
         }
     }
 
-    /** Nobody could acknowledge it any more, and a work queue would keep it for ever. */
+    /** The message can no longer be acknowledged, and a work queue would retain it forever. */
     private void removeFromWorkQueue(JetStreamManagement jsm, long sequence) throws IOException, JetStreamApiException {
         if (jsm.getStreamInfo(stream).getConfiguration().getRetentionPolicy() == RetentionPolicy.WorkQueue) {
             jsm.deleteMessage(stream, sequence, false);

@@ -2,32 +2,32 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import io.nats.client.Message;
 
-/** Where the messages of a container come from, from {@link #open} to {@link #close}; used once. */
+/** Supplies the messages of a container between {@link #open} and {@link #close}. Single-use. */
 interface MessageSource {
-    /** Begins to receive; messages may come to the sink before this returns. */
+    /** Starts receiving; messages may reach the sink before this returns. */
     void open();
 
-    /** Ends receiving. When this returns, every message that the server had sent has come to the sink. May be called twice. */
+    /** Stops receiving. When this returns, every message that the server had sent has reached the sink. May be called twice. */
     void close();
 
-    /** There is room for a message more. Called by handlers' threads after each message. */
+    /** Signals capacity for one more message. Called by handler threads after each message. */
     void released();
 
-    /** Called regularly, with the time: for what must not wait longer. */
+    /** Called periodically with the current time, to check timeouts. */
     void tick(long nowNanos);
 
-    /** The connection has come back, to this server or another. */
+    /** Called after a reconnect to the same or another server. */
     void reconnected();
 
-    /** Who takes the messages. */
+    /** Receives the messages of a source. */
     interface Sink {
-        /** Takes a message, and waits for room if its queue is bounded; false if it could not. Called by one thread at a time. */
+        /** Accepts a message, waiting for capacity if the queue is bounded; returns false if it was not accepted. Called by one thread at a time. */
         boolean accept(Message message);
 
-        /** A heartbeat says that the consumer has delivered so many messages. Called as {@link #accept} is. */
+        /** Reports the consumer's delivery count from a heartbeat. Called by one thread at a time, like {@link #accept}. */
         default void delivered(long count) {}
 
-        /** The consumer may be gone, for {@code reason}; does not block. */
+        /** Reports that the consumer may be gone, for {@code reason}; does not block. */
         void lost(String reason);
     }
 }

@@ -20,16 +20,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pulls from an ephemeral consumer without acknowledgements, and is lost at the first gap in its deliveries (ADR-17); the next source goes on after
- * the last message. Handlers that are slow hold up the flow.
+ * Pulls from an ephemeral consumer without acknowledgments, and reports itself lost at the first gap in its deliveries (ADR-17); the next
+ * source resumes after the last message. Slow handlers apply back pressure.
  *
- * <p>Design note: the ordered consumer of jnats replaces itself, but when that fails once, it waits for its heartbeat alarm, most of a minute.
+ * <p>Design note: the ordered consumer of jnats recreates itself, but after one failed attempt it waits for its heartbeat alarm, which takes
+ * almost a minute.
  *
  * <p>Thread-safe.
  */
 final class OrderedSource implements MessageSource {
 
-    /** In place of the last sequence: nothing was received, but the start is settled, and it is the first message of the stream. */
+    /** Special value for the last sequence: nothing was received, but the start position is fixed at the first message of the stream. */
     static final long FROM_FIRST = -1;
 
     private static final Logger log = LoggerFactory.getLogger(OrderedSource.class);
@@ -51,9 +52,9 @@ final class OrderedSource implements MessageSource {
     private volatile boolean hasGap;
 
     /**
-     * A source.
+     * Creates a source.
      *
-     * @param lastSequence stream sequence of the last message that went to the sink, in this source or those before; 0 for none
+     * @param lastSequence stream sequence of the last message that went to the sink, in this source or an earlier one; 0 for none
      * @param held how many messages the container holds
      */
     OrderedSource(
@@ -71,7 +72,7 @@ final class OrderedSource implements MessageSource {
         this.sink = sink;
     }
 
-    /** The last sequence for a source that is to go on after this one, which may be 0. */
+    /** Returns the last-sequence value that makes a source resume after the given sequence, which may be 0. */
     static long after(long sequence) {
         return sequence == 0 ? FROM_FIRST : sequence;
     }
@@ -133,7 +134,7 @@ final class OrderedSource implements MessageSource {
         }
     }
 
-    /** Does not wait: its server may be gone, and otherwise the inactive threshold does the same. */
+    /** Does not wait: the consumer's server may be gone, and the inactive threshold removes the consumer anyway. */
     private void deleteConsumer() {
         if (connection.getStatus() == Connection.Status.CONNECTED) {
             String subject =
@@ -154,7 +155,7 @@ final class OrderedSource implements MessageSource {
         }
     }
 
-    /** A gap is reported until the source is closed: a report that comes while it is being opened is not acted on. */
+    /** Reports a gap repeatedly until the source is closed, because a report is ignored while the source is being opened. */
     @Override
     public void tick(long nowNanos) {
         PullSource open = pulls;
@@ -170,7 +171,7 @@ final class OrderedSource implements MessageSource {
         sink.lost("the connection was away");
     }
 
-    /** Passes on what comes before the first gap. Called by one thread at a time. */
+    /** Forwards messages up to the first gap. Called by one thread at a time. */
     private final class InOrder implements Sink {
         private long deliveries;
 

@@ -16,13 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pulls as many messages as there is room for (ADR-13, ADR-37).
+ * Pulls as many messages as the container has capacity for (ADR-13, ADR-37).
  *
- * <p>Design note: jnats' {@code consume} keeps what it has fetched in a queue of its own, where its ack wait runs and nobody can
- * signal progress for it or give it back. So the requests are ours: what the container holds is in its sight from the moment it
- * arrives, and the number of messages held is {@code prefetch} at most.
+ * <p>Design note: jnats' {@code consume} buffers fetched messages in an internal queue, where their ack wait runs but they can be neither
+ * marked in progress nor nak'd. So this class sends the pull requests itself: the container tracks each message from its arrival, and holds at
+ * most {@code prefetch} messages.
  *
- * <p>Thread-safe: requests go out under the lock.
+ * <p>Thread-safe: requests are sent under the lock.
  */
 final class PullSource implements MessageSource {
     private static final Logger log = LoggerFactory.getLogger(PullSource.class);
@@ -44,7 +44,7 @@ final class PullSource implements MessageSource {
     private volatile long heardNanos = System.nanoTime();
 
     /**
-     * A source for a consumer.
+     * Creates a source for a consumer.
      *
      * @param held how many messages the container holds
      */
@@ -107,7 +107,10 @@ final class PullSource implements MessageSource {
         }
     }
 
-    /** A request has ended with this many messages not sent; all of them are void if the server does not say how many. */
+    /**
+     * Handles a pull request that ended with this many messages undelivered; all outstanding messages are written off if the server reports no
+     * count.
+     */
     private void requestEnded(@Nullable String pending) {
         int unsent = pending == null ? Integer.MAX_VALUE : Integer.parseInt(pending);
         requested.updateAndGet(count -> Math.max(0, count - unsent));
@@ -119,7 +122,7 @@ final class PullSource implements MessageSource {
         } else if (text.startsWith("Batch Completed") || text.startsWith("Message Size")) {
             pullIfRoom();
         } else {
-            // "Exceeded Max…", "Server Shutdown", "Leadership Change": asking again at once would only be refused again
+            // "Exceeded Max…", "Server Shutdown", "Leadership Change": an immediate retry would be rejected again
             log.debug("Pull of {} ended: {}", subject, text);
             pauseRequests(SECOND / 2);
         }
@@ -145,7 +148,7 @@ final class PullSource implements MessageSource {
         return Math.max(1, prefetch / 2);
     }
 
-    /** Asks for what there is room for, when it is worth a request. */
+    /** Requests messages for the free capacity, if it is large enough to justify a request. */
     private void pullIfRoom() {
         lock.lock();
         try {
@@ -158,7 +161,7 @@ final class PullSource implements MessageSource {
             requested.addAndGet(batch);
             inbound.request(subject, pull(batch));
         } catch (IllegalStateException e) {
-            // no connection now; the tick or the reconnect asks again
+            // no connection now; the next tick or the reconnect retries
             requested.set(0);
             pauseRequests(SECOND / 2);
             log.debug("Cannot pull from {}", subject, e);

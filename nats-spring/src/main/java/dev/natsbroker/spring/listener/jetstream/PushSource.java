@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Takes what the server pushes; the consumer's max ack pending limits it. Thread-safe. */
+/** Receives from a push consumer, whose max ack pending limits the flow. Thread-safe. */
 final class PushSource implements MessageSource {
     private final Connection connection;
     private final ConsumerConfiguration consumer;
@@ -20,7 +20,7 @@ final class PushSource implements MessageSource {
     private final Inbound inbound;
     private volatile long heardNanos = System.nanoTime();
 
-    /** A source that looks for its consumer when nothing came for {@code quiet}. */
+    /** Creates a source that checks that its consumer exists after being idle for {@code quiet}. */
     PushSource(Connection connection, ConsumerInfo consumer, Duration quiet, Sink sink) {
         this.quietNanos = quiet.toNanos();
         this.connection = connection;
@@ -52,17 +52,17 @@ final class PushSource implements MessageSource {
         }
     }
 
-    /** A heartbeat says where the server still waits for an answer to its flow control, because one was lost (ADR-15). */
+    /** Returns the subject, from a heartbeat, on which the server still awaits a flow control response that was lost (ADR-15). */
     private static @Nullable String stalled(@Nullable Headers headers) {
         return headers == null ? null : headers.getFirst(NatsJetStreamConstants.CONSUMER_STALLED_HDR);
     }
 
     @Override
     public void released() {
-        // the acknowledgement tells the server
+        // the acknowledgment notifies the server
     }
 
-    /** Nothing says that a push consumer is gone: when it is quiet for long, somebody looks. */
+    /** The server does not report that a push consumer is gone, so a long idle period triggers a check. */
     @Override
     public void tick(long nowNanos) {
         if (nowNanos - heardNanos > quietNanos && connection.getStatus() == Connection.Status.CONNECTED) {

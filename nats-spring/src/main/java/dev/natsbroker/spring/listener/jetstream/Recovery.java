@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a consumption back that has lost its consumer, or could not begin: tries until it consumes or is not wanted any more, and
- * says why it cannot. Thread-safe; one thread tries at a time, which may wait for the server.
+ * Recovers a consumption that has lost its consumer or failed to start. Retries until it consumes or is paused or stopped, and reports the
+ * failure reason. Thread-safe; one thread retries at a time and may block on the server.
  */
 final class Recovery {
     private static final Logger log = LoggerFactory.getLogger(Recovery.class);
@@ -31,24 +31,24 @@ final class Recovery {
     private final AtomicBoolean recovering = new AtomicBoolean();
     private volatile @Nullable String lastFailure;
 
-    /** What is brought back. */
+    /** The consumption to recover. */
     interface Target {
         /** Whether it is neither paused nor stopped. */
         boolean isWanted();
 
-        /** Waits until it is stopped; whether it was in time. */
+        /** Waits until the target is stopped; returns false on timeout. */
         boolean awaitStopped(Duration limit) throws InterruptedException;
 
         /** Whether it has a source of messages. */
         boolean isOpen();
 
-        /** Whether the consumer of its source exists: what looked like a loss was none. Asks the server. */
+        /** Queries the server whether the source's consumer still exists, in which case the reported loss was a false alarm. */
         boolean isStillThere();
 
-        /** Ends receiving. */
+        /** Stops receiving. */
         void close();
 
-        /** Begins to receive; asks the server. */
+        /** Starts receiving; contacts the server. */
         void open();
     }
 
@@ -63,7 +63,7 @@ final class Recovery {
         this.target = target;
     }
 
-    /** Begins to try, if nobody does; {@code reason} is why. */
+    /** Starts recovery for the given {@code reason}, unless it is already in progress. */
     void begin(String reason) {
         if (target.isWanted() && recovering.compareAndSet(false, true)) {
             try {
@@ -85,7 +85,7 @@ final class Recovery {
             recovering.set(false);
         }
         if (!target.isOpen()) {
-            // resumed while this ended
+            // resumed while this recovery was ending
             begin(reason);
         }
     }
@@ -116,7 +116,7 @@ final class Recovery {
         target.open();
     }
 
-    /** What asks the server while it is away waits for long, and a pause for that. */
+    /** A request to an unavailable server would block for a long time, and would block a pause with it. */
     private void requireConnected() {
         Connection.Status status = connection.getStatus();
         if (status != Connection.Status.CONNECTED) {
@@ -124,7 +124,7 @@ final class Recovery {
         }
     }
 
-    /** It consumes. */
+    /** Records that consuming has started. */
     void succeeded() {
         if (lastFailure != null) {
             log.info("Listener '{}' consumes from {}", listener, source);
@@ -132,7 +132,7 @@ final class Recovery {
         lastFailure = null;
     }
 
-    /** It cannot consume. */
+    /** Records why consuming is not possible. */
     void noteFailure(RuntimeException e) {
         String text = String.valueOf(e.getMessage());
         if (text.equals(lastFailure)) {
@@ -150,7 +150,7 @@ final class Recovery {
         lastFailure = text;
     }
 
-    /** Why it does not consume; null if it does. */
+    /** The reason why the target is not consuming; null if it is. */
     @Nullable
     String lastFailure() {
         return lastFailure;

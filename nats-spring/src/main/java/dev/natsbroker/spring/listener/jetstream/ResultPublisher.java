@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes what handler methods return, with a message id made of where the message came from: when that is delivered again, a
- * stream keeps only one result. The calls block. Thread-safe.
+ * Publishes the return values of handler methods with a message id derived from the source message's position, so that a stream stores only
+ * one result if that message is redelivered. Calls block. Thread-safe.
  */
 final class ResultPublisher {
     private static final Logger log = LoggerFactory.getLogger(ResultPublisher.class);

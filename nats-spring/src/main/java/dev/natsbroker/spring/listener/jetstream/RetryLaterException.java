@@ -4,13 +4,13 @@ import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A handler could not do its work for a reason that does not lie in the message, such as a server that is away. The message is delivered again after
- * the listener's retry interval; that uses up no attempt, and no error handler is asked. Also counts as the cause of another exception.
+ * Thrown by a handler for a transient failure unrelated to the message, such as an unavailable server. The message is redelivered after the
+ * listener's retry interval, without using up an attempt or invoking the error handler. Also recognized as the cause of another exception.
  */
 public class RetryLaterException extends NatsException {
     private static final long serialVersionUID = 1L;
 
-    /** An exception that says what is unavailable. */
+    /** Creates an exception whose message describes what is unavailable. */
     public RetryLaterException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -6,14 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Retries with a delay that grows from one attempt to the next. An attempt is a call of the handler: messages that were delivered
- * and handed back before their turn have had none.
+ * Error handler that retries with exponential back-off. An attempt is a handler invocation: deliveries that were returned to the server
+ * unprocessed do not count.
  *
- * @param maxAttempts how many times the handler may fail on a message before it is a dead letter, from 1
+ * @param maxAttempts maximum number of failed attempts before a message is dead-lettered, at least 1
  * @param initialDelay delay after the first failure
- * @param multiplier factor from one delay to the next, from 1
- * @param maxDelay longest delay
- * @param terminal exceptions that no retry helps, also as the cause of others: the message is a dead letter at once
+ * @param multiplier multiplier applied to the delay after each failure, at least 1
+ * @param maxDelay maximum delay
+ * @param terminal non-retryable exceptions, also matched as causes; the message is dead-lettered immediately
  */
 public record RetrySettings(
         int maxAttempts,
@@ -22,11 +22,11 @@ public record RetrySettings(
         Duration maxDelay,
         List<Class<? extends Throwable>> terminal)
         implements JetStreamErrorHandler {
-    /** Five attempts; after 1, 2, 4 and 8 s. */
+    /** The default: five attempts, with delays of 1, 2, 4 and 8 s. */
     public static final RetrySettings DEFAULT =
             new RetrySettings(5, Duration.ofSeconds(1), 2, Duration.ofMinutes(1), TerminalFailures.DEFAULT);
 
-    /** Checks the ranges. */
+    /** Validates the value ranges. */
     public RetrySettings {
         if (maxAttempts < 1) {
             throw new IllegalArgumentException("Max attempts is " + maxAttempts + ", must be at least 1");
@@ -41,7 +41,7 @@ public record RetrySettings(
         terminal = List.copyOf(terminal);
     }
 
-    /** These settings with further terminal exceptions. */
+    /** Returns a copy with additional terminal exceptions. */
     public RetrySettings withTerminal(List<Class<? extends Throwable>> more) {
         List<Class<? extends Throwable>> all = new ArrayList<>(terminal);
         all.addAll(more);

@@ -1,13 +1,13 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-/** What a listener does when it cannot begin to consume: the server is away, the stream is missing, the consumer does not fit. */
+/** What a listener does when it cannot start consuming, because the server is unavailable, the stream is missing, or the consumer does not match. */
 public enum StartupFailurePolicy {
-    /** Starting fails with the exception, and with it the application. */
+    /** The exception is propagated, which fails application startup. */
     STOP,
 
     /** The listener is logged as failed and stays stopped. */
     CONTINUE,
 
-    /** The listener tries again in the background until it can. */
+    /** The listener retries in the background until it succeeds. */
     RETRY
 }

@@ -3,8 +3,8 @@ package dev.natsbroker.spring.listener.jetstream;
 import java.util.List;
 
 /**
- * Whether two subjects with wildcards have a subject in common. Here {@code >} may also stand before the end, for one or more
- * tokens: the dead letters of {@code orders.>} may go to {@code orders.>.dead}.
+ * Checks whether two wildcard subjects overlap. Here {@code >} may also appear before the end, for one or more tokens: the dead letters of
+ * {@code orders.>} may go to {@code orders.>.dead}.
  */
 final class SubjectOverlap {
     private final String[] a;
@@ -19,7 +19,7 @@ final class SubjectOverlap {
         return others.stream().anyMatch(other -> new SubjectOverlap(subject, other).from(0, 0));
     }
 
-    /** Whether there is a sequence of tokens that the rest of both matches, from these tokens on. */
+    /** Whether the remainders of both subjects, from these token indexes on, match a common sequence of tokens. */
     private boolean from(int i, int j) {
         if (i == a.length || j == b.length) {
             return i == a.length && j == b.length;

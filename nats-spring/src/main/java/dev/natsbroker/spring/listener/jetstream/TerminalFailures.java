@@ -5,9 +5,9 @@ import dev.natsbroker.spring.support.converter.PayloadConversionException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Failures that lie in the message: no later delivery changes them. */
+/** Failures caused by the message itself, which a redelivery cannot fix. */
 final class TerminalFailures {
-    /** What keeps a message from becoming arguments: payloads, invalid values, missing headers; and what no converter reads. */
+    /** Argument resolution failures (unreadable payloads, invalid values, missing headers) and conversion failures. */
     static final List<Class<? extends Throwable>> DEFAULT =
             List.of(InvalidMessageException.class, PayloadConversionException.class);
 

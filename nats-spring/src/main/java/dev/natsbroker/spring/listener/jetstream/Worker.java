@@ -33,28 +33,28 @@ final class Worker implements Runnable {
     private final WorkerListener listener;
     private final List<Delivery> unacknowledged = new ArrayList<>();
 
-    /** What it works on or has not acknowledged; added by the worker, read by whoever signals progress. */
+    /** Deliveries in progress or not yet acknowledged; added by the worker, read by the thread that signals progress. */
     private final Queue<Delivery> current = new ConcurrentLinkedQueue<>();
 
     private volatile @Nullable Delivery single;
     private volatile @Nullable Thread thread;
 
-    /** Hears what a worker does; called on its thread. */
+    /** Callbacks of a worker, invoked on its thread. */
     interface WorkerListener {
-        /** So many deliveries are off the container's hands. */
+        /** The container no longer holds this many deliveries. */
         void released(int deliveries);
 
         /** The worker has ended. */
         void ended();
 
-        /** Whether the container stops and has interrupted the handlers, so that what they throw is no failure. */
+        /** Whether the container is stopping and has interrupted the handlers, so that their exceptions do not count as failures. */
         boolean isStopping();
     }
 
     /**
-     * A worker with one of the two handlers.
+     * Creates a worker with either a message handler or a batch handler.
      *
-     * @param end the delivery that ends it
+     * @param end the sentinel that terminates the worker
      */
     Worker(
             ListenerSettings settings,
@@ -76,12 +76,12 @@ final class Worker implements Runnable {
         this.listener = listener;
     }
 
-    /** One of the two. */
+    /** Either a message handler or a batch handler. */
     record Handlers(
             @Nullable JetStreamMessageHandler single,
             @Nullable JetStreamBatchHandler batch) {}
 
-    /** Calls {@code action} with what it works on or has not acknowledged. By any thread. */
+    /** Calls {@code action} for each delivery in progress or not yet acknowledged. May be called by any thread. */
     void forEachHeld(Consumer<Delivery> action) {
         Delivery one = single;
         if (one != null) {
@@ -131,7 +131,7 @@ final class Worker implements Runnable {
         return queue.take();
     }
 
-    /** Acknowledges when a batch is full or nothing more is there. */
+    /** Acknowledges when a batch is full or the queue is empty. */
     private Delivery handleForBatch(Delivery delivery) throws InterruptedException {
         current.add(delivery);
         call(delivery);
@@ -152,7 +152,7 @@ final class Worker implements Runnable {
             if (handler != null) {
                 observer.observe(delivery.message(), () -> handler.onMessage(delivery.message(), delivery));
             }
-        } catch (Throwable e) { // also errors: the message is not done, and the thread is needed
+        } catch (Throwable e) { // including errors: the message has failed, and the thread must survive
             failed(delivery, e);
             return;
         }
@@ -200,7 +200,7 @@ final class Worker implements Runnable {
         }
     }
 
-    /** Adds what comes until the batch is full or has waited long enough; the end if that came, else null. */
+    /** Adds deliveries until the batch is full or its wait has elapsed; returns the sentinel if it was dequeued, otherwise null. */
     private @Nullable Delivery fill(List<Delivery> deliveries) throws InterruptedException {
         long deadline = System.nanoTime() + settings.batchWait().toNanos();
         while (deliveries.size() < settings.batchSize()) {
@@ -277,8 +277,7 @@ final class Worker implements Runnable {
     private void failed(Delivery delivery, Throwable failure) {
         counters.countFailed();
         if (listener.isStopping() && delivery.canGoBack()) {
-            // what was interrupted seldom throws an InterruptedException, and an interrupt says nothing about the
-            // message
+            // interrupted code rarely throws an InterruptedException, and an interrupt is not the message's fault
             log.info(
                     "Listener '{}' was interrupted at {}, which goes back: {}",
                     settings.id(),

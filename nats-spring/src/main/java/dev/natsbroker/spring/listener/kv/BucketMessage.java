@@ -9,7 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.messaging.handler.annotation.support.DestinationVariableMethodArgumentResolver;
 
-/** A change of a bucket as handler methods see it; the payload is the value's bytes, none for a removed key. */
+/** Adapts a bucket change for handler methods. The payload is the value's bytes; a removed key has none. */
 public final class BucketMessage extends ListenerMessage {
     private static final byte[] NONE = {};
 

@@ -31,10 +31,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches a bucket and calls a handler for each change, one at a time and in order. The watch goes on where it was when the
- * connection or the broker was away. A change is delivered once: what a handler fails on is reported and over.
+ * Watches a bucket and calls a handler for each change, one at a time and in order. The watch resumes where it left off after a connection
+ * loss or broker outage. A change is delivered once: a handler failure is reported but not retried.
  *
- * <p>Paused, it holds up the watch, and the changes follow when it is resumed.
+ * <p>While paused, the container blocks the watch; pending changes are delivered on resume.
  */
 public final class KeyValueListenerContainer extends AbstractNatsListenerContainer {
     private static final Logger log = LoggerFactory.getLogger(KeyValueListenerContainer.class);
@@ -46,7 +46,7 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
     private final Condition opened = gate.newCondition();
     private volatile @Nullable Run run;
 
-    /** A stopped container. */
+    /** Creates a stopped container. */
     public KeyValueListenerContainer(
             String id,
             NatsConnectionFactory connectionFactory,
@@ -60,7 +60,7 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
                 new KeyValueTemplate(connectionFactory, new PayloadConverters()).bucket(options.bucket(), byte[].class);
     }
 
-    /** One time between start and stop. */
+    /** The state between one start and stop. */
     private static final class Run {
         private final CountDownLatch stopped = new CountDownLatch(1);
         private volatile @Nullable BucketWatch watch;
@@ -165,7 +165,7 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
     }
 
     private void signal() {
-        // not by the thread of a handler that has the gate for long: signalling needs it only for a moment
+        // on a separate thread: a handler may hold the gate for a long time, while signaling needs it only briefly
         Thread signaller = new Thread(
                 () -> {
                     gate.lock();
@@ -214,7 +214,7 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
                 stage.toCompletableFuture().get();
             }
             counters.countProcessed();
-        } catch (Throwable e) { // also errors: the watch goes on
+        } catch (Throwable e) { // including errors: the watch must continue
             counters.countFailed();
             report(message, e);
         } finally {
@@ -247,7 +247,7 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
         return List.of(options.bucket());
     }
 
-    /** Takes changes from the watch. */
+    /** Receives changes from the watch. */
     private final class Watcher implements BucketWatcher<byte[]> {
         private final Run running;
 

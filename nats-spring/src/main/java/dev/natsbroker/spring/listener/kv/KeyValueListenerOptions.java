@@ -9,16 +9,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a listener on a bucket watches, and how.
+ * The settings of a key-value listener.
  *
  * @param bucket name of the bucket
- * @param keys patterns of keys; with wildcards and placeholders
+ * @param keys key patterns, which may contain wildcards and placeholders
  * @param watch options of the watch
  * @param errorHandler handler for failures; null logs them
  * @param startupFailurePolicy what happens when the bucket cannot be watched
- * @param retryInterval pause between attempts to watch
- * @param autoStartup whether it starts with the application
- * @param shutdownTimeout longest wait for a handler that runs when the listener stops
+ * @param retryInterval interval between attempts to watch
+ * @param autoStartup whether to start with the application context
+ * @param shutdownTimeout maximum time to wait for a running handler when the listener stops
  */
 public record KeyValueListenerOptions(
         String bucket,
@@ -29,7 +29,7 @@ public record KeyValueListenerOptions(
         Duration retryInterval,
         boolean autoStartup,
         Duration shutdownTimeout) {
-    /** Checks what belongs together. */
+    /** Validates that the settings are consistent. */
     public KeyValueListenerOptions {
         keys = List.copyOf(keys);
         watch = List.copyOf(watch);

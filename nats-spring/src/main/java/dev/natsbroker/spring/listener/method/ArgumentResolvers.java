@@ -16,11 +16,11 @@ import org.springframework.messaging.handler.annotation.support.PayloadMethodArg
 import org.springframework.messaging.handler.invocation.HandlerMethodArgumentResolver;
 import org.springframework.validation.Validator;
 
-/** Spring's resolvers with what NATS does differently. Thread-safe. */
+/** Spring's argument resolvers, adapted to NATS. Thread-safe. */
 final class ArgumentResolvers {
     private ArgumentResolvers() {}
 
-    /** {@code @Header}: a list or array gets all values of a header, and a missing one has an exception of its own. */
+    /** {@code @Header}: a list or array gets all values of a header, and a missing header throws a dedicated exception. */
     static final class OfHeader extends HeaderMethodArgumentResolver {
         OfHeader(ConversionService conversion, @Nullable ConfigurableBeanFactory beanFactory) {
             super(conversion, beanFactory);
@@ -45,7 +45,7 @@ final class ArgumentResolvers {
         }
     }
 
-    /** {@code @Payload}: bytes as they are; bytes and text may be empty. */
+    /** {@code @Payload}: passes bytes through; byte arrays and strings may be empty. */
     static final class OfPayload extends PayloadMethodArgumentResolver {
         OfPayload(MessageConverter converter, @Nullable Validator validator) {
             super(converter, validator, true);
@@ -67,7 +67,7 @@ final class ArgumentResolvers {
         }
     }
 
-    /** Spring's {@code Message<T>}; the converter says what is wrong with an empty payload. */
+    /** Spring's {@code Message<T>}; the converter reports the error for an empty payload. */
     static final class OfMessage extends MessageMethodArgumentResolver {
         OfMessage(MessageConverter converter) {
             super(converter);

@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.messaging.MessageHeaders;
 import org.springframework.messaging.handler.annotation.support.DestinationVariableMethodArgumentResolver;
 
-/** A message of the client library as Spring's handler methods see it; the payload is its bytes. */
+/** Adapts a client library message for Spring's handler methods; the payload is its raw bytes. */
 public class InboundMessage extends ListenerMessage {
     private final Message message;
     private final @Nullable SubjectPattern pattern;
 
     /**
-     * A view of {@code message}.
+     * Creates a view of {@code message}.
      *
-     * @param pattern what it was subscribed with, for {@code @DestinationVariable}; null if there are no variables to find
+     * @param pattern the subscription's pattern, for {@code @DestinationVariable}; null if there are no variables to find
      */
     public InboundMessage(Message message, @Nullable SubjectPattern pattern) {
         this.message = message;
@@ -46,7 +46,10 @@ public class InboundMessage extends ListenerMessage {
         return headers == null ? null : headers.getFirst(NatsHeaders.CONTENT_TYPE);
     }
 
-    /** Headers of the wire (text, or a list of texts if there are several) except {@link ControlHeaders}, then those of {@link NatsHeaders}. */
+    /**
+     * Collects the wire headers (a string, or a list of strings for multiple values) except {@link ControlHeaders}, then those of
+     * {@link NatsHeaders}.
+     */
     @Override
     protected void collectHeaders(Map<String, Object> target) {
         Headers headers = message.getHeaders();

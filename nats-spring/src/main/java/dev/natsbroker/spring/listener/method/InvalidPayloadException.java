@@ -7,16 +7,16 @@ import org.springframework.validation.BindingResult;
 import org.springframework.validation.FieldError;
 import org.springframework.validation.ObjectError;
 
-/** A payload could be read but breaks the constraints that {@code @Valid} asks to check. */
+/** Thrown when a payload was converted but violates the constraints checked by {@code @Valid}. */
 public class InvalidPayloadException extends InvalidMessageException {
     private static final long serialVersionUID = 1L;
 
-    /** An exception with a message and the validation's own exception. */
+    /** Creates an exception with the given message and the validation exception. */
     public InvalidPayloadException(String message, MethodArgumentNotValidException cause) {
         super(message + ": the payload is not valid: " + reasonOf(cause), cause);
     }
 
-    /** What the validator found; empty if it did not say. */
+    /** The validation errors; empty if the validator reported no details. */
     public List<ObjectError> getErrors() {
         return getCause() instanceof MethodArgumentNotValidException e ? errorsOf(e) : List.of();
     }

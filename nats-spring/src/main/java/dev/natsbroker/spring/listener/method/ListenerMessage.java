@@ -7,27 +7,27 @@ import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageHeaders;
 
 /**
- * What Spring's handler methods see of something received. It costs one small object: headers are collected only when somebody
- * asks for them, and they have no id and no time of their own.
+ * Base class for the Spring messages passed to handler methods. It costs one small object: headers are collected lazily, and have no generated
+ * id or timestamp.
  *
- * <p>Read by the thread that handles the message and, later, by whoever completes its result.
+ * <p>Read by the thread that handles the message and, later, by the thread that completes its result.
  */
 public abstract class ListenerMessage implements Message<Object> {
     private volatile @Nullable MessageHeaders headers;
 
-    /** A view whose headers are not collected yet. */
+    /** Creates a view whose headers are not collected yet. */
     protected ListenerMessage() {}
 
-    /** The message as the client library gave it; null if there is none, e.g. for a batch. */
+    /** The client library's original message; null if there is none, e.g. for a batch. */
     public abstract io.nats.client.@Nullable Message getNativeMessage();
 
-    /** Subject for messages to people and for error replies; of a batch or a key whatever tells it best. */
+    /** The subject for log messages and error replies; for a batch or a key, the closest equivalent. */
     public abstract String getSubject();
 
-    /** Media type of the payload, null if nobody said. */
+    /** Media type of the payload, null if unspecified. */
     public abstract @Nullable String getContentType();
 
-    /** Puts everything that {@code @Header} can name into {@code target}; called at most once, or never. */
+    /** Puts all headers available to {@code @Header} into {@code target}; called at most once. */
     protected abstract void collectHeaders(Map<String, Object> target);
 
     @Override
@@ -52,7 +52,7 @@ public abstract class ListenerMessage implements Message<Object> {
 
         ReceivedHeaders(Map<String, Object> values) {
             super(null, ID_VALUE_NONE, -1L);
-            // Past the constructor, which would drop headers of the wire that are called "id" or "timestamp".
+            // Bypasses the constructor, which would drop wire headers named "id" or "timestamp".
             getRawHeaders().putAll(values);
         }
     }

@@ -21,8 +21,8 @@ import org.springframework.messaging.handler.invocation.HandlerMethodArgumentRes
 import org.springframework.messaging.handler.invocation.InvocableHandlerMethod;
 
 /**
- * A method of a bean that is called for messages. Who resolves which argument is decided once. What the method throws comes out
- * as it is; what keeps a message from becoming arguments comes out as {@link InvalidMessageException}.
+ * An invocable listener method. The resolver for each argument is selected once. Exceptions of the method propagate unchanged; argument
+ * resolution failures are thrown as {@link InvalidMessageException}.
  *
  * <p>Thread-safe.
  */
@@ -68,7 +68,7 @@ public final class ListenerMethod extends InvocableHandlerMethod {
                 + " cannot be had from a message; see @Payload, @Header, @Headers, @DestinationVariable");
     }
 
-    /** Whether callers can expect a value: the method returns something, now or later. */
+    /** Whether the method returns a value, synchronously or asynchronously. */
     public boolean hasResult() {
         ResolvableType type = resultType();
         ReactiveAdapter adapter = reactiveAdapterOf(type.resolve(Object.class));
@@ -126,7 +126,7 @@ public final class ListenerMethod extends InvocableHandlerMethod {
                 : ReactiveAdapterRegistry.getSharedInstance().getAdapter(type);
     }
 
-    // Asked for the first time, the registry loads hundreds of Reactor's classes, and most methods return nothing.
+    // The registry loads hundreds of Reactor classes on first use, and most methods return nothing.
     private static boolean isPlain(Class<?> type) {
         return type.isPrimitive()
                 || type.isArray()
@@ -151,7 +151,7 @@ public final class ListenerMethod extends InvocableHandlerMethod {
         return arguments;
     }
 
-    /** What a suspend function returns is a {@code Mono}, which runs it. */
+    /** Invoking a suspend function returns a {@code Mono} that runs it. */
     @Override
     protected @Nullable Object doInvoke(@Nullable Object... args) throws Exception {
         return suspending ? SuspendFunctions.invoke(getMethod(), getBean(), args) : super.doInvoke(args);

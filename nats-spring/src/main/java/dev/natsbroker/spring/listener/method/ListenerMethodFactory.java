@@ -15,19 +15,19 @@ import org.springframework.messaging.handler.invocation.HandlerMethodArgumentRes
 import org.springframework.validation.Validator;
 import org.springframework.validation.annotation.ValidationAnnotationUtils;
 
-/** Makes {@link ListenerMethod}s with the converters, the validator and the argument resolvers of an application. Immutable. */
+/** Creates {@link ListenerMethod}s with the converters, the validator and the argument resolvers of an application. Immutable. */
 public final class ListenerMethodFactory {
     private final List<HandlerMethodArgumentResolver> resolvers;
     private final boolean validates;
 
     /**
-     * A factory.
+     * Creates a factory.
      *
      * @param converters read payloads
-     * @param conversion turns headers and subject tokens into the types of arguments
-     * @param validator checks arguments with {@code @Valid} or {@code @Validated}; null checks none
-     * @param first resolvers that are asked before the built-in ones
-     * @param beanFactory resolves <code>${…}</code> in the default values of {@code @Header}; null leaves them
+     * @param conversion converts headers and subject tokens to argument types
+     * @param validator validates arguments annotated with {@code @Valid} or {@code @Validated}; null disables validation
+     * @param first resolvers that take precedence over the built-in ones
+     * @param beanFactory resolves <code>${…}</code> in the default values of {@code @Header}; null leaves them unresolved
      */
     public ListenerMethodFactory(
             PayloadConverters converters,
@@ -48,12 +48,11 @@ public final class ListenerMethodFactory {
     }
 
     /**
-     * The method of the bean, to be called for messages.
+     * Creates a listener method for the given bean and method.
      *
      * @param method can be invoked on the bean, which may be a proxy
-     * @param providedTypes types of arguments that the container gives to {@code invoke} with each call, e.g. an
-     *     acknowledgement
-     * @throws IllegalStateException if nobody knows how to get one of the arguments, or to validate it
+     * @param providedTypes types of arguments that the container passes to {@code invoke} with each call, e.g. an acknowledgment
+     * @throws IllegalStateException if an argument cannot be resolved or validated
      */
     public ListenerMethod create(Object bean, Method method, Class<?>... providedTypes) {
         if (!validates && asksForValidation(method)) {

@@ -16,13 +16,13 @@ import org.springframework.messaging.handler.annotation.Headers;
 import org.springframework.util.ClassUtils;
 
 /**
- * Runtime hints for methods that are called for messages, or that send them: the method itself, and the types of its payload and
- * its value, which a converter reads and writes.
+ * Registers runtime hints for methods that receive or send messages: the method itself, and its payload and return types, which converters
+ * read and write.
  */
 public final class ListenerReflectiveProcessor implements ReflectiveProcessor {
     private final BindingReflectionHintsRegistrar bindings = new BindingReflectionHintsRegistrar();
 
-    /** Made by Spring's AOT processing. */
+    /** Called by Spring's AOT processing. */
     public ListenerReflectiveProcessor() {}
 
     @Override
@@ -58,7 +58,7 @@ public final class ListenerReflectiveProcessor implements ReflectiveProcessor {
                 Message.class.isAssignableFrom(parameter.getParameterType()) ? parameter.nested() : parameter;
         Type type = inner.getNestedGenericParameterType();
         Class<?> raw = inner.getNestedParameterType();
-        // The payload's own type is among the type arguments of a list, a future or a Mono, which are followed.
+        // The payload type may be a type argument of a list, a future or a Mono; these are traversed.
         if (raw != void.class && !ClassUtils.isSimpleValueType(raw)) {
             bindings.registerReflectionHints(hints, type);
         }

@@ -13,7 +13,7 @@ import org.springframework.messaging.MessageHeaders;
 import org.springframework.messaging.converter.SmartMessageConverter;
 import org.springframework.messaging.support.GenericMessage;
 
-/** Lets Spring's argument resolvers read payloads by the application's {@link PayloadConverters}, with generic types. */
+/** Lets Spring's argument resolvers read payloads with the application's {@link PayloadConverters}, including generic types. */
 final class PayloadMessageConverter implements SmartMessageConverter {
     private final PayloadConverters converters;
 
@@ -35,7 +35,7 @@ final class PayloadMessageConverter implements SmartMessageConverter {
         return converters.read(bytes, contentType, typeOf(targetClass, conversionHint));
     }
 
-    // The same reading of the hint as Spring's own JSON converters have.
+    // Interprets the hint as Spring's JSON converters do.
     private static Type typeOf(Class<?> targetClass, @Nullable Object conversionHint) {
         if (!(conversionHint instanceof MethodParameter hint)) {
             return targetClass;

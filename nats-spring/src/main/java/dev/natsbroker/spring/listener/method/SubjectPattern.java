@@ -26,9 +26,9 @@ public final class SubjectPattern {
     }
 
     /**
-     * The pattern that {@code text} says.
+     * Parses a pattern.
      *
-     * @throws IllegalArgumentException if it is no subject, or has placeholders that are not whole tokens
+     * @throws IllegalArgumentException if it is not a valid subject, or has placeholders that are not whole tokens
      */
     public static SubjectPattern parse(String text) {
         String[] tokens = text.split("\\.", -1);
@@ -98,7 +98,7 @@ public final class SubjectPattern {
         return positions.keySet();
     }
 
-    /** Whether {@code actual}, a subject without wildcards, is one of this pattern's. */
+    /** Whether {@code actual}, a subject without wildcards, matches this pattern. */
     public boolean matches(String actual) {
         String[] wanted = subject.split("\\.", -1);
         String[] tokens = actual.split("\\.", -1);

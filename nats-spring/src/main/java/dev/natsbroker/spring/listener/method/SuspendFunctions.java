@@ -9,8 +9,8 @@ import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
 /**
- * Kotlin's suspend functions, by Spring's own support of coroutines. The compiler makes them methods that return {@code Object} and
- * have a last argument of type {@code Continuation<? super T>}, with the type that the source says.
+ * Supports Kotlin suspend functions through Spring's coroutine support. They compile to methods that return {@code Object} and have a last
+ * parameter of type {@code Continuation<? super T>}, where T is the declared return type.
  */
 final class SuspendFunctions {
     private static final boolean COROUTINES =
@@ -23,13 +23,13 @@ final class SuspendFunctions {
         return KotlinDetector.isSuspendingFunction(method);
     }
 
-    /** The type that the source says. */
+    /** The return type declared in the Kotlin source. */
     static ResolvableType resultType(Method method) {
         return ResolvableType.forMethodParameter(method, method.getParameterCount() - 1)
                 .getGeneric(0);
     }
 
-    /** Whether it is one that callers can expect, rather than {@code Unit} or {@code Nothing}. */
+    /** Whether the type is an actual value, rather than {@code Unit} or {@code Nothing}. */
     static boolean isValue(ResolvableType type) {
         Class<?> result = type.resolve(Object.class);
         return result != Void.class && !result.getName().equals("kotlin.Unit");
@@ -40,7 +40,7 @@ final class SuspendFunctions {
         return CoroutinesUtils.invokeSuspendingFunction(method, bean, arguments);
     }
 
-    /** Says at the start what would be missing at the first message. */
+    /** Fails at startup, rather than on the first message, if a required library is missing. */
     static void requireCoroutines(Method method) {
         Assert.state(
                 COROUTINES,

@@ -1,10 +1,10 @@
 package dev.natsbroker.spring.listener.method;
 
-/** A header or a token of the subject is not of the type that a listener method asks for. */
+/** Thrown when a header or subject token cannot be converted to the type of a listener method's argument. */
 public class UnreadableHeaderException extends InvalidMessageException {
     private static final long serialVersionUID = 1L;
 
-    /** An exception with a message and what it comes from. */
+    /** Creates an exception with the given message and cause. */
     public UnreadableHeaderException(String message, Throwable cause) {
         super(message, cause);
     }

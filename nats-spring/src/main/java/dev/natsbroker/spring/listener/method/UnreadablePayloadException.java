@@ -1,10 +1,10 @@
 package dev.natsbroker.spring.listener.method;
 
-/** A payload is not what the type of a listener method's argument needs, e.g. no JSON, or empty. */
+/** Thrown when a payload cannot be converted to the type of a listener method's argument, e.g. because it is empty or not JSON. */
 public class UnreadablePayloadException extends InvalidMessageException {
     private static final long serialVersionUID = 1L;
 
-    /** An exception with a message and what it comes from. */
+    /** Creates an exception with the given message and cause. */
     public UnreadablePayloadException(String message, Throwable cause) {
         super(message, cause);
     }

@@ -1,4 +1,7 @@
-/** Calls methods of beans for messages: arguments by Spring's messaging annotations, at no cost for what a method does not ask. */
+/**
+ * Invocation of listener methods. Arguments are resolved with Spring's messaging annotations, at no cost for those that a method does not
+ * declare.
+ */
 @NullMarked
 package dev.natsbroker.spring.listener.method;
 

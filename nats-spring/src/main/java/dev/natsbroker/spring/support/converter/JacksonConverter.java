@@ -5,13 +5,13 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Everything that is neither bytes nor text as JSON, by the application's mapper. */
+/** Converts all types other than byte arrays and strings to and from JSON, using the application's mapper. */
 public final class JacksonConverter implements PayloadConverter {
     private static final String JSON = "application/json";
 
     private final JsonMapper mapper;
 
-    /** A converter that reads and writes with {@code mapper}. */
+    /** Creates a converter that reads and writes with {@code mapper}. */
     public JacksonConverter(JsonMapper mapper) {
         this.mapper = mapper;
     }
@@ -31,7 +31,7 @@ public final class JacksonConverter implements PayloadConverter {
         return contentType == null || mayBeJson(contentType);
     }
 
-    /** Also text: JSON that an application has at hand as a {@code String} is sent as such. */
+    /** Includes text: an application may send ready-made JSON as a {@code String}. */
     private static boolean mayBeJson(String contentType) {
         int parameters = contentType.indexOf(';');
         String mediaType = (parameters < 0 ? contentType : contentType.substring(0, parameters)).trim();

@@ -3,10 +3,10 @@ package dev.natsbroker.spring.support.converter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What goes on the wire for a value.
+ * The serialized form of a value.
  *
  * @param bytes the payload; not copied
  * @param contentType its media type, null for none
  */
-@SuppressWarnings("ArrayRecordComponent") // it is made to carry the array, and never compared
+@SuppressWarnings("ArrayRecordComponent") // only carries the array, never compared
 public record Payload(byte[] bytes, @Nullable String contentType) {}

@@ -3,11 +3,11 @@ package dev.natsbroker.spring.support.converter;
 import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
-/** A value could not be turned into a payload, or a payload into the wanted type. */
+/** Thrown when a value cannot be converted to a payload, or a payload to the target type. */
 public class PayloadConversionException extends NatsException {
     private static final long serialVersionUID = 1L;
 
-    /** An exception with a message and what it comes from. */
+    /** Creates an exception with the given message and cause. */
     public PayloadConversionException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

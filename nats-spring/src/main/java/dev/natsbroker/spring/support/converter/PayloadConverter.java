@@ -4,35 +4,35 @@ import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns values of some types into payloads and back. Beans of this type come before the built-in ones (bytes, String, JSON).
- * Implementations are thread-safe.
+ * Strategy for converting values to and from message payloads. Beans of this type take precedence over the built-in converters (bytes, String,
+ * JSON). Implementations are thread-safe.
  */
 public interface PayloadConverter {
-    /** Media type of what {@link #write} makes, for the header {@code Content-Type}; null sends none. */
+    /** The media type that {@link #write} produces, for the {@code Content-Type} header; null for no header. */
     @Nullable
     String contentType();
 
-    /** Whether {@link #write} takes values of this class. */
+    /** Whether {@link #write} supports values of this class. */
     boolean canWrite(Class<?> type);
 
     /**
-     * Whether {@link #read} makes values of this type out of payloads of this media type.
+     * Whether {@link #read} can convert payloads of the given media type to the given type.
      *
      * @param contentType the header {@code Content-Type} of the message, null if it has none
      */
     boolean canRead(Type type, @Nullable String contentType);
 
     /**
-     * The payload for {@code value}.
+     * Converts {@code value} to a payload.
      *
      * @throws PayloadConversionException if this value cannot be written
      */
     byte[] write(Object value);
 
     /**
-     * The value in {@code payload}.
+     * Converts {@code payload} to the given type.
      *
-     * @throws PayloadConversionException if the payload is not what the type needs
+     * @throws PayloadConversionException if the payload is not valid for the type
      */
     Object read(byte[] payload, Type type);
 }

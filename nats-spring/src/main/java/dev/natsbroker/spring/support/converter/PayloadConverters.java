@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The converters of an application in their order: the first that can, does. Bytes and text pass through; everything else
- * needs a converter such as {@link JacksonConverter}. Thread-safe.
+ * An application's ordered payload converters; the first one that supports a conversion is used. Byte arrays and strings pass through;
+ * everything else needs a converter such as {@link JacksonConverter}. Thread-safe.
  */
 public final class PayloadConverters {
     private static final byte[] EMPTY = {};
@@ -17,17 +17,17 @@ public final class PayloadConverters {
 
     private final List<PayloadConverter> converters;
 
-    /** Only bytes and text. */
+    /** Creates an instance that supports only byte arrays and strings. */
     public PayloadConverters() {
         this(List.of(), List.of());
     }
 
-    /** Bytes and text, and {@code last} for everything else. */
+    /** Creates an instance that supports byte arrays and strings, and uses {@code last} for all other types. */
     public PayloadConverters(PayloadConverter last) {
         this(List.of(), List.of(last));
     }
 
-    /** Some converters before those for bytes and text, and some after them. */
+    /** Creates an instance with custom converters before and after those for byte arrays and strings. */
     public PayloadConverters(List<? extends PayloadConverter> first, List<? extends PayloadConverter> last) {
         List<PayloadConverter> all = new ArrayList<>(first);
         all.add(new BytesConverter());
@@ -37,9 +37,9 @@ public final class PayloadConverters {
     }
 
     /**
-     * The payload for {@code value}; empty for null.
+     * Converts {@code value} to a payload, which is empty for null.
      *
-     * @throws PayloadConversionException if no converter takes it
+     * @throws PayloadConversionException if no converter supports it
      */
     public Payload write(@Nullable Object value) {
         if (value == null) {
@@ -55,10 +55,10 @@ public final class PayloadConverters {
     }
 
     /**
-     * The value in {@code payload}.
+     * Converts {@code payload} to the given type.
      *
      * @param contentType the header {@code Content-Type} of the message, null if it has none
-     * @throws PayloadConversionException if no converter makes this type of it, or the payload is not what the type needs
+     * @throws PayloadConversionException if no converter supports the type, or the payload is not valid for it
      */
     @SuppressWarnings("unchecked")
     public <T> T read(byte[] payload, @Nullable String contentType, Type type) {
@@ -72,9 +72,9 @@ public final class PayloadConverters {
     }
 
     /**
-     * The value in the payload of {@code message}, by its header {@code Content-Type}.
+     * Converts the payload of {@code message} to the given type, according to its {@code Content-Type} header.
      *
-     * @throws PayloadConversionException if no converter makes this type of it, or the payload is not what the type needs
+     * @throws PayloadConversionException if no converter supports the type, or the payload is not valid for it
      */
     public <T> T read(Message message, Type type) {
         Headers headers = message.getHeaders();

@@ -4,7 +4,7 @@ import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Strings as UTF-8. A String is read from any payload: it is the payload's text. */
+/** Converts strings to and from UTF-8. Any payload can be read as a string. */
 final class TextConverter implements PayloadConverter {
     static final String TEXT = "text/plain";
 

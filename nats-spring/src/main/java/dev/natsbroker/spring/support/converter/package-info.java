@@ -1,4 +1,4 @@
-/** Turns objects into payloads and back. */
+/** Conversion between objects and message payloads. */
 @NullMarked
 package dev.natsbroker.spring.support.converter;
 
