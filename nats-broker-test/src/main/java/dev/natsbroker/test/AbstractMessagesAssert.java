@@ -9,7 +9,10 @@ import org.assertj.core.api.Assertions;
 import org.assertj.core.api.ListAssert;
 import org.jspecify.annotations.Nullable;
 
-/** Assertions about messages of one kind. They look at what there is when they are asked, so that the same object serves again. */
+/**
+ * Base class for assertions about one kind of message. Each assertion evaluates the messages recorded at the time of the call, so an instance
+ * can be reused.
+ */
 abstract class AbstractMessagesAssert<S extends AbstractMessagesAssert<S>> {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int SHOWN_MAX = 20;
@@ -18,7 +21,11 @@ abstract class AbstractMessagesAssert<S extends AbstractMessagesAssert<S>> {
     private final Predicate<PublishedMessage> wanted;
     private final String what;
 
-    /** @param what the kind of messages, e.g. "messages published to orders.>" */
+    /**
+     * Creates the assertions.
+     *
+     * @param what describes the messages, e.g. "messages published to orders.>"
+     */
     AbstractMessagesAssert(PublishedLog log, Predicate<PublishedMessage> wanted, String what) {
         this.log = log;
         this.wanted = wanted;
@@ -27,32 +34,32 @@ abstract class AbstractMessagesAssert<S extends AbstractMessagesAssert<S>> {
 
     abstract S self();
 
-    /** Fails unless there are exactly {@code count}. */
+    /** Verifies that there are exactly {@code count} messages. */
     public S hasCount(int count) {
         return requireCount(messages(), count, "");
     }
 
-    /** Fails if there are any. */
+    /** Verifies that there are no messages. */
     public S isEmpty() {
         return hasCount(0);
     }
 
-    /** Waits until there are {@code count}, at most ten seconds; fails if there are less or more. */
+    /** Waits up to ten seconds for exactly {@code count} messages; fails if there are fewer or more. */
     public S awaitCount(int count) {
         return awaitCount(count, TIMEOUT);
     }
 
-    /** The same for at most {@code timeout}. */
+    /** Waits up to {@code timeout} for exactly {@code count} messages; fails if there are fewer or more. */
     public S awaitCount(int count, Duration timeout) {
         return requireCount(await(count, timeout), count, " after " + timeout);
     }
 
-    /** Waits until there are {@code count} or more, at most ten seconds; fails if there are less. */
+    /** Waits up to ten seconds for at least {@code count} messages; fails if there are fewer. */
     public S awaitAtLeast(int count) {
         return awaitAtLeast(count, TIMEOUT);
     }
 
-    /** The same for at most {@code timeout}. */
+    /** Waits up to {@code timeout} for at least {@code count} messages; fails if there are fewer. */
     public S awaitAtLeast(int count, Duration timeout) {
         List<PublishedMessage> found = await(count, timeout);
         if (found.size() < count) {
@@ -85,7 +92,7 @@ abstract class AbstractMessagesAssert<S extends AbstractMessagesAssert<S>> {
                 + log.size() + ")" + (found.isEmpty() ? "" : ":") + shown + rest);
     }
 
-    /** The payloads as text, oldest message first. */
+    /** The payloads as strings, oldest message first. */
     public ListAssert<String> payloads() {
         return each("payloads", PublishedMessage::text);
     }

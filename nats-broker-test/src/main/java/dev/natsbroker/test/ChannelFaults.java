@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What goes out to one client: held back while its account is to get no answers, cut off if new connections of its account are
- * refused. Owned by the connection's event loop, but for the methods whose names end in "Later".
+ * Injects faults into the outbound traffic of one client: buffers it while responses to its account are suspended, and closes the connection
+ * if its account rejects new connections. Owned by the connection's event loop, except for the methods whose names end in "Later".
  */
 final class ChannelFaults extends ChannelOutboundHandlerAdapter {
     private record Held(Object message, ChannelPromise promise) {}
@@ -22,7 +22,7 @@ final class ChannelFaults extends ChannelOutboundHandlerAdapter {
     private final FaultPoints points;
     private final ClientConnection client;
     private final Queue<Held> held = new ArrayDeque<>();
-    /** The account whose refusal does not concern this connection, because it was there before. */
+    /** The account whose rejection fault does not apply to this connection, because the connection predates it. */
     private @Nullable String admitted;
 
     private volatile @Nullable ChannelHandlerContext context;
@@ -72,12 +72,12 @@ final class ChannelFaults extends ChannelOutboundHandlerAdapter {
         }
     }
 
-    /** Notes that the client was let in before its account is refused. */
+    /** Records that the client was accepted before its account started to reject connections. */
     CompletableFuture<Void> admitLater() {
         return later(channel -> admitted = client.snapshot(false).account());
     }
 
-    /** Sends what was held back, if nothing is to be held back any more. */
+    /** Sends the buffered writes, unless responses are still suspended. */
     CompletableFuture<Void> releaseLater() {
         return later(channel -> {
             if (points.silenceOf(client.snapshot(false).account()) == null) {
@@ -95,7 +95,7 @@ final class ChannelFaults extends ChannelOutboundHandlerAdapter {
         try {
             return CompletableFuture.runAsync(() -> task.accept(channel), channel.executor());
         } catch (RejectedExecutionException stopping) {
-            return CompletableFuture.completedFuture(null); // the broker ends: nobody waits for anything
+            return CompletableFuture.completedFuture(null); // the broker is shutting down: there is nothing to wait for
         }
     }
 }

@@ -19,17 +19,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The network between two servers: a port that one of them connects to, and that leads to the other. Owned by its event loop; the methods that
- * change it are for other threads, and return when the change is in force.
+ * A proxy that simulates the network between two servers: one connects to its port, and it forwards to the other. Owned by its event loop; its
+ * mutators are called by other threads and return once the change has taken effect.
  */
 final class ClusterLink {
-    /** As a target: connections are closed at once. */
+    /** Target port value that makes the link close connections immediately. */
     static final int NOWHERE = 0;
 
     private final LoopContext loop;
     private final int port;
     private final List<LinkDirection> directions = new CopyOnWriteArrayList<>();
-    /** Faults may overlap: the link heals with the last of them. */
+    /** Faults may overlap: the link heals when the last one is released. */
     private final AtomicInteger cuts = new AtomicInteger();
 
     private final AtomicLong moves = new AtomicLong();
@@ -61,7 +61,7 @@ final class ClusterLink {
         return EmbeddedSettings.LOCALHOST + ":" + port;
     }
 
-    /** Sets the port that new connections lead to. */
+    /** Sets the port to which new connections are forwarded. */
     void leadTo(int serverPort) {
         target = serverPort;
     }
@@ -97,7 +97,7 @@ final class ClusterLink {
         from.config().setAutoRead(true);
     }
 
-    /** Ends the connections, and lets no new ones through until {@link #heal}. */
+    /** Closes the connections, and rejects new ones until {@link #heal}. */
     void cut() {
         cuts.incrementAndGet();
         change(() -> directions.forEach(LinkDirection::cut));
@@ -111,7 +111,7 @@ final class ClusterLink {
         return cuts.get() > 0;
     }
 
-    /** Sets how long bytes take each way; what is under way arrives now. */
+    /** Sets the one-way latency; bytes in flight are delivered immediately. */
     void delay(Duration delay) {
         change(() -> {
             delayNanos = delay.toNanos();
@@ -123,7 +123,7 @@ final class ClusterLink {
         return delayNanos > 0;
     }
 
-    /** Delays nothing until {@link #resumeDelay}: while a test waits for two servers to meet or part, nobody moves the clock. */
+    /** Suspends the delay until {@link #resumeDelay}: the clock does not advance while a test waits for two servers to connect or disconnect. */
     void suspendDelay() {
         change(() -> {
             isDelaySuspended = true;
@@ -135,7 +135,7 @@ final class ClusterLink {
         change(() -> isDelaySuspended = false);
     }
 
-    /** How long the bytes take that are read now. */
+    /** The delay that applies to bytes read now. */
     long delayNanos() {
         return isDelaySuspended ? 0 : delayNanos;
     }
@@ -144,7 +144,7 @@ final class ClusterLink {
         moves.incrementAndGet();
     }
 
-    /** How often bytes were read or written. */
+    /** Number of reads and writes so far. */
     long moves() {
         return moves.get();
     }

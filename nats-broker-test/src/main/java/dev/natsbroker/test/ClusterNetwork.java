@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** A link for each two servers of a cluster; the one with the greater number connects. Thread-safe. */
+/** The links of a cluster, one per pair of servers; the server with the higher number connects. Thread-safe. */
 final class ClusterNetwork implements AutoCloseable {
-    /** Two servers by their numbers, and what is between them. */
+    /** The numbers of two servers, and their link. */
     record Pair(int lower, int greater, ClusterLink link) {
         boolean has(int number) {
             return lower == number || greater == number;
@@ -30,7 +30,7 @@ final class ClusterNetwork implements AutoCloseable {
                     pairs.add(new Pair(lower, greater, new ClusterLink(loop())));
                 }
             }
-        } catch (Exception e) { // Netty throws what binding has thrown, checked or not
+        } catch (Exception e) { // Netty rethrows the bind failure, even if it is a checked exception
             loops.close();
             throw e;
         }
@@ -41,12 +41,12 @@ final class ClusterNetwork implements AutoCloseable {
         return loops.contexts().get(0);
     }
 
-    /** What servers tell each other as their address. It leads nowhere, or they would find a way around a link that is cut. */
+    /** The address that servers advertise to each other. It is unreachable, so that they cannot bypass a cut link. */
     String advertisedAddress() {
         return deadEnd.address();
     }
 
-    /** What a server connects to. */
+    /** The route URLs of a server. */
     List<ServerUrl> routesOf(int number) {
         return pairs.stream()
                 .filter(pair -> pair.greater() == number)
@@ -54,7 +54,7 @@ final class ClusterNetwork implements AutoCloseable {
                 .toList();
     }
 
-    /** Notes the port at which a server takes routes. */
+    /** Records the port on which a server accepts routes. */
     void locate(int number, int port) {
         pairs.stream()
                 .filter(pair -> pair.lower() == number)
@@ -78,7 +78,7 @@ final class ClusterNetwork implements AutoCloseable {
                 .link();
     }
 
-    /** Grows whenever a link reads or writes. */
+    /** A counter that increases whenever a link reads or writes. */
     long moves() {
         return pairs.stream().mapToLong(pair -> pair.link().moves()).sum();
     }

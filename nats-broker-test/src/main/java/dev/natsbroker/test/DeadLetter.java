@@ -3,16 +3,16 @@ package dev.natsbroker.test;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message that a listener has given up.
+ * A message that a listener has dead-lettered.
  *
- * @param message as it was published to the dead letter subject
- * @param originalSubject the subject that it had before; null if the header is missing
- * @param stream the stream that it came from; null for core messages
- * @param sequence its sequence there; 0 for core messages
+ * @param message the message as published to the dead letter subject
+ * @param originalSubject the original subject; null if the header is missing
+ * @param stream the original stream; null for core messages
+ * @param sequence the sequence in that stream; 0 for core messages
  * @param consumer the consumer that delivered it; null for core messages
- * @param deliveries how often it was delivered; 0 if the header is missing
+ * @param deliveries the delivery count; 0 if the header is missing
  * @param cause class name of the exception; null if the header is missing
- * @param causeMessage the exception's text; null without
+ * @param causeMessage the exception message; null if absent
  */
 public record DeadLetter(
         PublishedMessage message,

@@ -5,11 +5,11 @@ import org.assertj.core.api.ListAssert;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assertions about dead letters: messages with the headers that say why a listener has given a message up. Made by
+ * Assertions about dead letters: messages whose headers record why a listener could not process the original. Created by
  * {@link NatsAssertions#deadLettered}.
  */
 public final class DeadLettersAssert extends AbstractMessagesAssert<DeadLettersAssert> {
-    // The names of the headers are those of NatsHeaders in nats-spring, which plain JUnit tests need not have.
+    // The header names duplicate NatsHeaders of nats-spring, which plain JUnit tests need not depend on.
     private static final String SUBJECT = "Nats-Dead-Letter-Subject";
     private static final String STREAM = "Nats-Dead-Letter-Stream";
     private static final String SEQUENCE = "Nats-Dead-Letter-Sequence";
@@ -31,7 +31,7 @@ public final class DeadLettersAssert extends AbstractMessagesAssert<DeadLettersA
         return this;
     }
 
-    /** The subjects that the messages had before they were given up. */
+    /** The original subjects of the messages. */
     public ListAssert<@Nullable String> originalSubjects() {
         return headers(SUBJECT);
     }
@@ -41,12 +41,12 @@ public final class DeadLettersAssert extends AbstractMessagesAssert<DeadLettersA
         return headers(CAUSE);
     }
 
-    /** The texts of the exceptions. */
+    /** The exception messages. */
     public ListAssert<@Nullable String> causeMessages() {
         return headers(MESSAGE);
     }
 
-    /** What their headers say, oldest first. */
+    /** The dead letters with their parsed headers, oldest first. */
     public List<DeadLetter> deadLetters() {
         return messages().stream().map(DeadLettersAssert::deadLetter).toList();
     }

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The disk as one run of a server has it. The threads of a killed server have to end in order, since the JVM goes on; taking the disk away
- * first leaves the files as a process leaves them that ends at once. Thread-safe.
+ * The disk for one run of a server. The threads of a killed server must still shut down cleanly, because the JVM keeps running; detaching the
+ * disk first leaves the files as an abrupt process exit would. Thread-safe.
  */
 final class DetachableDisk implements Disk {
     private final Disk disk;
@@ -19,7 +19,7 @@ final class DetachableDisk implements Disk {
         this.disk = disk;
     }
 
-    /** Every change fails from now on. */
+    /** Makes all further modifications fail. */
     void detach() {
         isDetached = true;
     }

@@ -21,13 +21,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }
  * }</pre>
  *
- * <p>Tests, lifecycle methods and constructors get what they have a parameter for: the broker ({@code NatsBroker}), {@link NatsFaults},
- * {@link NatsAssertions}, and in virtual time {@link NatsTestClock}. Nested classes use what their enclosing class has, unless they
+ * <p>Tests, lifecycle methods and constructors can declare parameters for the broker ({@code NatsBroker}), {@link NatsFaults},
+ * {@link NatsAssertions}, and in virtual time {@link NatsTestClock}. Nested classes share the broker of their enclosing class, unless they
  * have this annotation themselves. Test classes that run in parallel have a broker each.
  *
- * <p>In a Spring test the application context gets a bean {@code NatsConnectionDetails}, so that the application connects to the
- * broker by all of its connections, and beans of the types above (but for the broker itself). All contexts share one broker, unless
- * they want virtual time, a port, a configuration or a folder; each has an account of its own there, which is removed when the context
+ * <p>In a Spring test the application context gets a {@code NatsConnectionDetails} bean, which points all connections of the
+ * application at the broker, and beans of the types above (except the broker itself). All contexts share one broker, unless
+ * they need virtual time, a port, a configuration or a directory; each has its own account there, which is removed when the context
  * is closed.
  */
 @Target(ElementType.TYPE)
@@ -36,29 +36,29 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Inherited
 @ExtendWith(NatsBrokerExtension.class)
 public @interface EmbeddedNats {
-    /** Port for clients; 0 for any free one. */
+    /** The client port; 0 for a random free port. */
     int port() default 0;
 
-    /** Options in the language of {@code nats.conf}; they win over the other attributes. */
+    /** Options in {@code nats.conf} syntax; they take precedence over the other attributes. */
     String config() default "";
 
     /**
-     * Whether each connection of a Spring application logs in as its own properties say ({@code nats.username},
-     * {@code nats.credentials-file}, {@code nats.connections.audit.username} …), so that they may belong to different accounts; otherwise
-     * all log in as the first user of the configuration.
+     * Whether each connection of a Spring application authenticates with its own properties ({@code nats.username},
+     * {@code nats.credentials-file}, {@code nats.connections.audit.username} …), so that they may belong to different accounts; otherwise all
+     * authenticate as the first user of the configuration.
      */
     boolean ownLogins() default false;
 
-    /** Where JetStream keeps its streams; NONE for a broker without JetStream. */
+    /** Where JetStream stores its streams; NONE for a broker without JetStream. */
     JetStreamStore jetStream() default JetStreamStore.MEMORY;
 
     /**
-     * How many servers there are; several form a cluster. All connections of a Spring application know all of them, and other clients learn
-     * of the others from the one that they connect to. All have JetStream, so streams may have replicas. The first one is the
-     * {@code NatsBroker} of the test; {@link NatsFaults#stopServer} stops one.
+     * Number of servers; more than one forms a cluster. All connections of a Spring application are configured with all servers, and other
+     * clients discover them after connecting. All servers run JetStream, so streams may be replicated. The first server is the test's
+     * {@code NatsBroker}; {@link NatsFaults#stopServer} stops a server.
      */
     int servers() default 1;
 
-    /** Whether the broker's time stands still until a test moves it by {@link NatsTestClock#advance}. */
+    /** Whether the broker uses virtual time, which stands still until a test advances it by {@link NatsTestClock#advance}. */
     boolean virtualTime() default false;
 }

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
 
 /**
- * How an application under test gets to its account.
+ * Connection details for the account of an application under test.
  *
- * @param ownLogins whether connections log in as their properties say instead
+ * @param ownLogins whether connections authenticate with their own properties instead
  */
 record EmbeddedNatsConnectionDetails(List<String> servers, TestAccount.Login login, boolean ownLogins)
         implements NatsConnectionDetails {
@@ -23,7 +23,7 @@ record EmbeddedNatsConnectionDetails(List<String> servers, TestAccount.Login log
         return servers;
     }
 
-    /** So that no test reaches the servers that the application has elsewhere. */
+    /** Applies to all connections, so that no test reaches the application's real servers. */
     @Override
     public boolean isForAllConnections() {
         return true;
@@ -49,7 +49,7 @@ record EmbeddedNatsConnectionDetails(List<String> servers, TestAccount.Login log
         return login.token();
     }
 
-    /** The properties but for what they say of other servers. */
+    /** Uses the application's properties, except those that refer to other servers. */
     private static final class OwnLogin extends PropertiesNatsConnectionDetails {
         private final List<String> servers;
 

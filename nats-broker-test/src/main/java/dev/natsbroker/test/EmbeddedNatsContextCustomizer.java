@@ -10,15 +10,15 @@ import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.util.ClassUtils;
 
 /**
- * Opens an account for an application context, and closes it after all of its beans. Contexts with equal settings are the same to
- * Spring's cache.
+ * Opens an account for an application context, and closes it after all of its beans. Spring's context cache treats equal settings as the same
+ * key.
  */
 record EmbeddedNatsContextCustomizer(EmbeddedSettings settings) implements ContextCustomizer {
     private static final String DETAILS = "dev.natsbroker.autoconfigure.client.NatsConnectionDetails";
 
     @Override
     public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
-        // Else the engine on the class path of the test would make the application run a broker, too.
+        // Otherwise the engine on the test class path would make the application start its own broker.
         context.getEnvironment()
                 .getPropertySources()
                 .addFirst(new MapPropertySource(
@@ -27,7 +27,7 @@ record EmbeddedNatsContextCustomizer(EmbeddedSettings settings) implements Conte
         TestAccount account = TestAccount.open(
                 settings, settings.ownLogins() ? context.getEnvironment().getProperty("nats.username") : null);
         if (beans instanceof DefaultSingletonBeanRegistry registry) {
-            registry.registerDisposableBean("embeddedNats", account::close); // the first is destroyed last
+            registry.registerDisposableBean("embeddedNats", account::close); // registered first, so destroyed last
         }
         beans.registerSingleton("embeddedNats", account);
         beans.registerSingleton("natsFaults", account.faults());

@@ -7,7 +7,7 @@ import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.TestContextAnnotationUtils;
 
-/** Gives the application contexts of test classes with {@link EmbeddedNats} a broker. */
+/** Provides a broker to the application contexts of {@link EmbeddedNats} test classes. */
 final class EmbeddedNatsContextCustomizerFactory implements ContextCustomizerFactory {
     @Override
     public @Nullable ContextCustomizer createContextCustomizer(

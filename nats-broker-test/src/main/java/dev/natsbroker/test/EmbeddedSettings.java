@@ -7,20 +7,20 @@ import dev.natsbroker.broker.config.MappingCheck;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** What {@link EmbeddedNats} says. Equal settings make equal brokers. */
+/** The attributes of {@link EmbeddedNats}. Equal settings produce equivalent brokers. */
 record EmbeddedSettings(
         int port, String config, boolean ownLogins, JetStreamStore jetStream, boolean virtualTime, int servers) {
-    /** Those of a broker without an annotation. */
+    /** The settings of a broker without an annotation. */
     static final EmbeddedSettings DEFAULT = new EmbeddedSettings(0, "", false, JetStreamStore.MEMORY, false, 1);
 
     static final String LOCALHOST = "127.0.0.1";
 
-    /** Stands for the memory: there is no such folder on any disk. */
+    /** Marker path for in-memory storage; the directory does not exist on any disk. */
     static final Path MEMORY = Path.of("nats-test-in-memory").toAbsolutePath();
-    /** Stands for a temporary folder that is made when the broker starts. */
+    /** Marker path for a temporary directory that is created when the broker starts. */
     static final Path FOLDER = Path.of("nats-test-temporary-folder").toAbsolutePath();
 
-    /** Nothing that a test waits for in virtual time: the clock jumps, while clients answer in real time. */
+    /** A timeout that no test reaches in virtual time, where the clock jumps while clients respond in real time. */
     private static final Duration NEVER = Duration.ofDays(365);
 
     static EmbeddedSettings of(EmbeddedNats annotation) {
@@ -33,7 +33,7 @@ record EmbeddedSettings(
                 annotation.servers());
     }
 
-    /** Whether an account on the broker that test contexts share will do. */
+    /** Whether an account on the shared broker satisfies these settings. */
     boolean isShareable() {
         return port == 0
                 && config.isEmpty()
@@ -43,7 +43,7 @@ record EmbeddedSettings(
                 && jetStream != JetStreamStore.FOLDER;
     }
 
-    /** The options; the configuration's text wins over the rest. */
+    /** Builds the broker options; the configuration string takes precedence over the other settings. */
     BrokerOptions options() {
         BrokerOptions base =
                 withTime(withStore(local(port), jetStream), virtualTime).build();

@@ -19,9 +19,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The places in a test broker where something can be broken, and what is broken there now. Thread-safe. */
+/** The fault injection points of a test broker, and the faults that are currently active. Thread-safe. */
 final class FaultPoints {
-    /** What concerns the connections of one account, and how often it did. Each is only equal to itself. */
+    /** A fault that affects the connections of one account, with its hit count. Compared by identity. */
     static final class AccountFault {
         private final String account;
         private final AtomicInteger hits = new AtomicInteger();
@@ -57,7 +57,7 @@ final class FaultPoints {
         };
     }
 
-    /** Begins to hold answers to the clients of an account back; the result counts them. */
+    /** Starts withholding responses from the clients of an account; the result counts them. */
     AccountFault silence(String account) {
         AccountFault fault = new AccountFault(account);
         silent.add(fault);
@@ -69,19 +69,19 @@ final class FaultPoints {
         channels.forEach(channel -> channel.releaseLater());
     }
 
-    /** Why the clients of the account get no answers, or null if they do. */
+    /** The fault that withholds responses from the account's clients; null if there is none. */
     @Nullable
     AccountFault silenceOf(String account) {
         return first(silent, account);
     }
 
-    /** Begins to refuse connections of an account; the result counts them. */
+    /** Starts rejecting connections to an account; the result counts them. */
     AccountFault refuse(String account) {
         List<CompletableFuture<Void>> admitting = new ArrayList<>();
         channels.forEach(channel -> admitting.add(channel.admitLater()));
         CompletableFuture.allOf(admitting.toArray(CompletableFuture[]::new))
                 .orTimeout(LOOP_SECONDS_MAX, TimeUnit.SECONDS)
-                .join(); // before anything is refused: who is there stays
+                .join(); // before the fault takes effect, so that existing connections are exempt
         AccountFault fault = new AccountFault(account);
         refused.add(fault);
         return fault;
@@ -91,7 +91,7 @@ final class FaultPoints {
         refused.remove(fault);
     }
 
-    /** Why new connections of the account are refused, or null if they are not. */
+    /** The fault that rejects new connections to the account; null if there is none. */
     @Nullable
     AccountFault refusalOf(String account) {
         return first(refused, account);
@@ -110,7 +110,7 @@ final class FaultPoints {
         return silent.isEmpty() && refused.isEmpty();
     }
 
-    // ---- acknowledgements ----
+    // ---- acknowledgments ----
 
     void lose(LostAcks acks) {
         lostAcks.add(acks);
@@ -152,7 +152,7 @@ final class FaultPoints {
         return false;
     }
 
-    /** Loses acknowledgements on their way to consumers. */
+    /** Drops acknowledgments on their way to consumers. */
     private final class LosingReceiver implements LaneReceiver {
         private final LaneReceiver receiver;
 
@@ -173,7 +173,7 @@ final class FaultPoints {
         }
     }
 
-    /** Loses acknowledgements of streams on their way to publishers. */
+    /** Drops publish acknowledgments on their way to publishers. */
     private final class LosingPublishers implements AccountPublishers {
         private final AccountPublishers publishers;
 

@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Finds out whether anything is left to do in an account, and what. */
+/** Checks an account for pending work. */
 final class IdleCheck {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final int ANSWER_SECONDS_MAX = 30;
@@ -45,7 +45,7 @@ final class IdleCheck {
         }
     }
 
-    /** What is left to do, one text for each consumer and client. */
+    /** Describes the pending work, one line per consumer and client. */
     private List<String> left() {
         settlement.await();
         List<String> left = new ArrayList<>();

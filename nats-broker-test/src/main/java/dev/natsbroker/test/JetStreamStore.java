@@ -1,11 +1,11 @@
 package dev.natsbroker.test;
 
-/** Where JetStream of a test broker keeps its streams. */
+/** Where a test broker's JetStream stores its streams. */
 public enum JetStreamStore {
-    /** Nowhere: there is no JetStream. */
+    /** JetStream is disabled. */
     NONE,
-    /** In the memory of this JVM, streams with file storage, too: nothing waits for a device. */
+    /** In the memory of this JVM, even for streams with file storage, so there is no disk I/O. */
     MEMORY,
-    /** In a temporary folder of its own, which is removed with the broker. */
+    /** In a dedicated temporary directory, which is removed with the broker. */
     FOLDER
 }

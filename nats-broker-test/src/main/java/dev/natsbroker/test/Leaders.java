@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Finds out which servers of a cluster lead, and waits for elections. These take real time, whatever the broker's clock says. */
+/** Finds the leaders in a cluster and waits for elections, which take real time regardless of the broker's clock. */
 final class Leaders {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -29,7 +29,7 @@ final class Leaders {
         this.cluster = cluster;
     }
 
-    /** Waits until each group of which a majority runs has a leader, and the running servers have caught up with it. */
+    /** Waits until each group with a running majority has a leader, and the running servers have caught up with it. */
     void awaitAll() {
         long begin = System.nanoTime();
         for (List<String> problems = problems(); !problems.isEmpty(); problems = problems()) {
@@ -65,7 +65,7 @@ final class Leaders {
         return members.stream().filter(running::contains).count() > members.size() / 2;
     }
 
-    /** A server remembers for some seconds who has said that it leads, so the log has to agree. */
+    /** A server caches the announced leader for a few seconds, so the Raft log must confirm it. */
     private static boolean isReady(ClusterFigures.Group group, String server, Set<String> running) {
         return running.contains(group.leader())
                 && group.leader().equals(group.status().log().leader())
@@ -97,7 +97,8 @@ final class Leaders {
 
     private void requireStream(String account, String stream) {
         if (cluster.hasNetwork() && !namesIn(account).contains(stream)) {
-            // If the meta leader has died right after making it, the others learn of it from the next one.
+            // If the meta leader died right after creating the stream, the other servers learn of it from the next
+            // leader.
             cluster.awaitJetStream();
         }
         List<String> known = namesIn(account);

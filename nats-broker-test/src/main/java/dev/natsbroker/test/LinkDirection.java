@@ -10,9 +10,9 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
-/** One direction of a connection over a {@link ClusterLink}: passes bytes on in order, after the link's delay. Owned by the link's event loop. */
+/** One direction of a connection over a {@link ClusterLink}: forwards bytes in order, after the link's delay. Owned by the link's event loop. */
 final class LinkDirection extends ChannelInboundHandlerAdapter {
-    /** What a network holds is limited; beyond it the sender feels the back-pressure. */
+    /** Limits the bytes in flight, as a real network does; beyond it, the sender gets back pressure. */
     private static final long UNDER_WAY_BYTES_MAX = 16 << 20;
 
     private record Held(ByteBuf bytes, Timers.Timer timer) {}
@@ -49,7 +49,7 @@ final class LinkDirection extends ChannelInboundHandlerAdapter {
         pass(oldest.bytes());
     }
 
-    /** Passes on at once what waits for its time. */
+    /** Forwards all delayed bytes immediately. */
     void passHeld() {
         while (!held.isEmpty()) {
             passOldest();
@@ -67,7 +67,7 @@ final class LinkDirection extends ChannelInboundHandlerAdapter {
         from.config().setAutoRead(underWayBytes < UNDER_WAY_BYTES_MAX);
     }
 
-    /** Ends the connection; what is under way is lost. */
+    /** Closes the connection; bytes in flight are lost. */
     void cut() {
         to.close();
         from.close();
@@ -75,7 +75,7 @@ final class LinkDirection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        // Passing it on would let it arrive before its time.
+        // Forwarding them would deliver them before their delay has elapsed.
         for (Held lost = held.poll(); lost != null; lost = held.poll()) {
             timers.cancel(lost.timer());
             lost.bytes().release();
@@ -85,6 +85,6 @@ final class LinkDirection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        context.close(); // the servers tell of a connection that has ended
+        context.close(); // the servers report the closed connection
     }
 }

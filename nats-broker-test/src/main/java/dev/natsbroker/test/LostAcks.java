@@ -8,10 +8,10 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** The next acknowledgements of one stream to its publishers, or of one consumer's clients, which are to be lost. Thread-safe. */
+/** A fault that drops the next publish acknowledgments of one stream, or the next client acknowledgments for one consumer. Thread-safe. */
 final class LostAcks {
     private static final String ACK_PREFIX = "$JS.ACK.";
-    /** {@code $JS.ACK.<domain>.<account hash>.<stream>.<consumer>.…} has at least so many tokens, the other form has nine. */
+    /** {@code $JS.ACK.<domain>.<account hash>.<stream>.<consumer>.…} has at least this many tokens; the other form has nine. */
     private static final int SECOND_FORM_TOKENS = 11;
 
     private final String account;
@@ -21,7 +21,11 @@ final class LostAcks {
     private final AtomicInteger left;
     private final AtomicInteger lost = new AtomicInteger();
 
-    /** @param consumer null for the acknowledgements of the stream to its publishers */
+    /**
+     * Creates the fault.
+     *
+     * @param consumer null to drop the stream's publish acknowledgments
+     */
     LostAcks(String account, String stream, @Nullable String consumer, int count) {
         this.account = account;
         this.stream = stream;
@@ -34,7 +38,7 @@ final class LostAcks {
         return lost.get();
     }
 
-    /** Takes what a client sends to JetStream, if it is one of those to be lost. */
+    /** Returns whether to drop a message from a client to JetStream, and counts it. */
     boolean takes(Message message) {
         return consumer != null && isAckOfConsumer(message, consumer) && isOfAccount(message) && takeOne();
     }
@@ -52,7 +56,7 @@ final class LostAcks {
                 && isPositive(message);
     }
 
-    /** Acknowledgements proper: not those that ask for more time or for another delivery. */
+    /** Matches only positive acknowledgments, not progress signals or naks. */
     private static boolean isPositive(Message message) {
         int headers = message.headersLength();
         String body = text(message.buffer(), message.bodyOffset() + headers, message.bodyLength() - headers);
@@ -64,12 +68,12 @@ final class LostAcks {
         return origin != null && origin.describe().account().equals(account);
     }
 
-    /** Takes what JetStream sends to a client, if it is one of those to be lost. */
+    /** Returns whether to drop a message from JetStream to a client, and counts it. */
     boolean takes(String publisherAccount, OutboundMessage message) {
         return consumer == null && publisherAccount.equals(account) && isPublishAck(message) && takeOne();
     }
 
-    /** Stored messages may look like one, but are shown under another subject than that which they are sent to. */
+    /** A stored message may look like a publish acknowledgment, but its subject differs from the subject that it is delivered to. */
     private boolean isPublishAck(OutboundMessage message) {
         Message view = message.view();
         int headers = view.headersLength();

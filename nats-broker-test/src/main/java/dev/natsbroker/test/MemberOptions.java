@@ -6,14 +6,14 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the options of each server of a cluster from those that a test has given for all. */
+/** Derives the options of each cluster member from the common options of a test. */
 final class MemberOptions {
     private static final String NAME = "nats";
 
     private MemberOptions() {}
 
     /**
-     * The options of one server. Only the first has the port that was asked for.
+     * The options of one server. Only the first uses the requested port.
      *
      * @throws IllegalArgumentException if the servers could not share their streams
      */

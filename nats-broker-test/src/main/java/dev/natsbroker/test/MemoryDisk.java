@@ -16,14 +16,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
-/** Files in memory, in pages that are made when something is written to them. Nothing is left when nobody refers to the disk. */
+/** An in-memory disk whose files consist of pages that are allocated on first write. It is garbage collected once unreferenced. */
 final class MemoryDisk implements Disk {
-    /** What {@link #usableBytes} says: any limit that a test asks for fits. */
+    /** The value of {@link #usableBytes}, large enough for any limit that a test sets. */
     private static final long USABLE_BYTES = 1L << 40;
 
-    /** By path; {@link #DIRECTORY} stands for a directory. */
+    /** By path; {@link #DIRECTORY} marks a directory. */
     private final ConcurrentNavigableMap<Path, MemoryFile> entries = new ConcurrentSkipListMap<>();
-    /** Guards changes of names. */
+    /** Guards changes to file and directory names. */
     private final ReentrantLock names = new ReentrantLock();
 
     private static final MemoryFile DIRECTORY = new MemoryFile();
@@ -104,7 +104,7 @@ final class MemoryDisk implements Disk {
 
     @Override
     public void syncDirectory(Path directory) {
-        // there is nothing after the memory
+        // nothing to sync in memory
     }
 
     @Override
@@ -204,12 +204,12 @@ final class MemoryDisk implements Disk {
 
         @Override
         public void force() {
-            // there is nothing after the memory
+            // nothing to sync in memory
         }
 
         @Override
         public void close() {
-            // the disk keeps it
+            // the disk retains the content
         }
     }
 }

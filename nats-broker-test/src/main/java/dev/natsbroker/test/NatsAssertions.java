@@ -3,7 +3,7 @@ package dev.natsbroker.test;
 import java.time.Duration;
 
 /**
- * What happened in this test's account, as the broker saw it. It has looked on since the test class or context began.
+ * Assertions about the activity in this test's account, as recorded by the broker since the test class or context started.
  *
  * <pre>{@code
  * nats.published("orders.>").awaitCount(2).payloads().containsExactly("one", "two");
@@ -27,50 +27,49 @@ public final class NatsAssertions {
     }
 
     /**
-     * What happened in another account. Those of the configuration are watched from the start, those of an operator from the first call
-     * on.
+     * Returns assertions for another account. Configured accounts are recorded from the start, operator mode accounts from the first call.
      *
      * @param name its name; in operator mode its public key
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if there is no such account
      */
     public NatsAssertions inAccount(String name) {
         return accounts.watch(name).assertions();
     }
 
     /**
-     * What clients have published to subjects that match {@code pattern}: the last 10,000 messages of the account. A pattern that
-     * begins with a wildcard leaves out inboxes and subjects that begin with {@code $}; {@code $JS.>} is never kept.
+     * Returns assertions about the messages that clients published to subjects matching {@code pattern}, among the last 10,000 messages of the
+     * account. A pattern that begins with a wildcard excludes inboxes and subjects that begin with {@code $}; {@code $JS.>} is never recorded.
      *
-     * @throws IllegalArgumentException if {@code pattern} is no subject
+     * @throws IllegalArgumentException if {@code pattern} is not a valid subject
      */
     public PublishedMessagesAssert published(String pattern) {
         return new PublishedMessagesAssert(log, pattern);
     }
 
     /**
-     * The messages among those of {@link #published} that say in their headers why a listener has given them up.
+     * Returns assertions about those {@link #published} messages that have dead letter headers.
      *
      * @param pattern the dead letter subject, which may have wildcards
-     * @throws IllegalArgumentException if {@code pattern} is no subject
+     * @throws IllegalArgumentException if {@code pattern} is not a valid subject
      */
     public DeadLettersAssert deadLettered(String pattern) {
         return new DeadLettersAssert(log, pattern);
     }
 
-    /** Forgets what was published so far: for tests that share a broker or a context. */
+    /** Discards the messages recorded so far; useful for tests that share a broker or a context. */
     public void forgetPublished() {
         log.clear();
     }
 
     /**
-     * Waits until nothing is left to do, at most ten seconds: every consumer has delivered all of its messages and got them
-     * acknowledged, and no bytes wait for a client. Fails with what is still pending.
+     * Waits up to ten seconds until the account is idle: every consumer's messages are delivered and acknowledged, and no bytes are pending
+     * for any client. Fails with a description of the pending work.
      */
     public void awaitIdle() {
         awaitIdle(TIMEOUT);
     }
 
-    /** The same for at most {@code timeout}. */
+    /** Like {@link #awaitIdle()}, waiting up to {@code timeout}. */
     public void awaitIdle(Duration timeout) {
         idle.await(timeout);
     }

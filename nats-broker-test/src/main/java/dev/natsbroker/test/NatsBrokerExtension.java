@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * Runs a broker on 127.0.0.1 for a test class that has {@link EmbeddedNats}, or is registered by hand for options built in code:
+ * JUnit extension that runs a broker on 127.0.0.1. Activate it with {@link EmbeddedNats}, or register it to build the options in code:
  *
  * <pre>{@code
  * @RegisterExtension
@@ -30,7 +30,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
  */
 public final class NatsBrokerExtension
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, ParameterResolver {
-    /** Only this extension's brokers: a class may register several. */
+    /** Scoped to this extension instance: a class may register several. */
     private final Namespace namespace = Namespace.create(NatsBrokerExtension.class, this);
 
     private final @Nullable BrokerOptions options;
@@ -38,7 +38,7 @@ public final class NatsBrokerExtension
     private final int servers;
     private volatile @Nullable TestAccount current;
 
-    /** For {@link EmbeddedNats}; JUnit calls it. */
+    /** Called by JUnit for {@link EmbeddedNats}. */
     NatsBrokerExtension() {
         this(null, false, 1);
     }
@@ -64,7 +64,7 @@ public final class NatsBrokerExtension
     }
 
     /**
-     * Breaks something in the broker that was started last.
+     * Fault injection for the broker that was started last.
      *
      * @throws IllegalStateException before the first start
      */
@@ -73,7 +73,7 @@ public final class NatsBrokerExtension
     }
 
     /**
-     * What happened in the broker that was started last.
+     * Assertions for the broker that was started last.
      *
      * @throws IllegalStateException before the first start
      */
@@ -82,7 +82,7 @@ public final class NatsBrokerExtension
     }
 
     /**
-     * The time of the broker that was started last.
+     * The virtual clock of the broker that was started last.
      *
      * @throws IllegalStateException before the first start, and if the broker runs in real time
      */
@@ -127,7 +127,7 @@ public final class NatsBrokerExtension
         }
     }
 
-    /** JUnit closes what is in the store of a class or test when that is over. */
+    /** JUnit closes the resources in the store of a class or test when it completes. */
     private void start(ExtensionContext context, BrokerOptions brokerOptions, boolean virtual, int count) {
         TestAccount account = TestAccount.alone(brokerOptions, virtual, count, null);
         context.getStore(namespace).put(TestAccount.class, account);
@@ -187,7 +187,7 @@ public final class NatsBrokerExtension
         return clock;
     }
 
-    /** Collects the options of the broker; they start with a free port of 127.0.0.1, without JetStream. Not thread-safe. */
+    /** Builder for the broker's options; the defaults are a free port on 127.0.0.1 and no JetStream. Not thread-safe. */
     public static final class Builder {
         private BrokerOptions options = EmbeddedSettings.local(0).build();
         private boolean virtualTime;
@@ -195,14 +195,14 @@ public final class NatsBrokerExtension
 
         private Builder() {}
 
-        /** Changes the options. */
+        /** Customizes the options. */
         public Builder options(UnaryOperator<BrokerOptionsBuilder> change) {
             options = change.apply(options.toBuilder()).build();
             return this;
         }
 
         /**
-         * Reads options in the language of {@code nats.conf} over those so far.
+         * Applies options in {@code nats.conf} syntax on top of the current ones.
          *
          * @throws dev.natsbroker.broker.config.conf.ConfigException if the text has errors
          */
@@ -211,24 +211,24 @@ public final class NatsBrokerExtension
             return this;
         }
 
-        /** Switches JetStream on, with its streams there. */
+        /** Enables JetStream with the given storage. */
         public Builder jetStream(JetStreamStore store) {
             return options(before -> EmbeddedSettings.withStore(before.jetStream(js -> js.enabled(false)), store));
         }
 
-        /** Whether the broker's time stands still until a test moves it by {@link NatsTestClock#advance}. */
+        /** Whether the broker uses virtual time, which stands still until a test advances it by {@link NatsTestClock#advance}. */
         public Builder virtualTime(boolean virtual) {
             virtualTime = virtual;
             return options(before -> EmbeddedSettings.withTime(before, virtual));
         }
 
-        /** How many servers there are; several form a cluster, with JetStream on the first one. */
+        /** Sets the number of servers; more than one forms a cluster. */
         public Builder servers(int count) {
             servers = count;
             return this;
         }
 
-        /** The extension. */
+        /** Builds the extension. */
         public NatsBrokerExtension build() {
             return new NatsBrokerExtension(options, virtualTime, servers);
         }

@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
-/** Something that a test has broken; closing it mends it. Thread-safe. */
+/** A fault injected by a test; closing it releases the fault. Thread-safe. */
 public final class NatsFault implements AutoCloseable {
     private final String what;
     private final IntSupplier hits;
@@ -17,19 +17,22 @@ public final class NatsFault implements AutoCloseable {
         this.mend = mend;
     }
 
-    /** How often it has struck: acknowledgements lost, answers held back, connections refused; 0 for refused subjects, servers and links. */
+    /**
+     * Number of times the fault has taken effect: acknowledgments dropped, responses withheld or connections rejected. Always 0 for subject,
+     * server and link faults.
+     */
     public int hits() {
         return hits.getAsInt();
     }
 
-    /** Mends it: what was held back is sent, what was refused is allowed. Returns when that is in force; twice is fine. */
+    /** Releases the fault: withheld data is sent, and rejected operations are allowed again. Returns once that has taken effect. Idempotent. */
     public void release() {
         if (!released.getAndSet(true)) {
             mend.accept(this);
         }
     }
 
-    /** The same as {@link #release()}. */
+    /** Equivalent to {@link #release()}. */
     @Override
     public void close() {
         release();

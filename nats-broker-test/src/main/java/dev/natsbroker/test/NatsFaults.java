@@ -18,7 +18,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /**
- * Breaks something between the broker and the clients of this test's account; other accounts of the broker notice nothing, unless a
+ * Injects faults between the broker and the clients of this test's account. Other accounts are not affected, unless a
  * server or a link between servers fails.
  *
  * <pre>{@code
@@ -27,7 +27,7 @@ import java.util.function.Predicate;
  * }
  * }</pre>
  *
- * <p>Each method returns when the fault is in force. What a test does not release is released after it. Thread-safe.
+ * <p>Each method returns once the fault has taken effect. Faults that a test does not release are released after it. Thread-safe.
  */
 public final class NatsFaults {
     private static final Duration DELAY_MAX = Duration.ofDays(1);
@@ -50,23 +50,23 @@ public final class NatsFaults {
     }
 
     /**
-     * Breaks something in another account, one that the broker's configuration or its operator has made.
+     * Returns fault injection for another account, defined by the broker's configuration or its operator.
      *
      * @param name its name; in operator mode its public key
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if there is no such account
      */
     public NatsFaults inAccount(String name) {
         return accounts.watch(name).faults();
     }
 
-    /** Ends the connections of all clients; they may connect again at once. Returns how many there were. */
+    /** Closes all client connections, and returns their number. Clients may reconnect immediately. */
     public int disconnectAll() {
         return close(client -> true, CloseReason.KICKED);
     }
 
     /**
-     * Ends the connections of the clients that gave themselves this name (jnats: {@code connectionName}); they may connect again at
-     * once. Returns how many there were.
+     * Closes the client connections with the given name (jnats: {@code connectionName}), and returns their number. Clients may reconnect
+     * immediately.
      *
      * @throws IllegalArgumentException if no such client is connected
      */
@@ -75,8 +75,8 @@ public final class NatsFaults {
     }
 
     /**
-     * Treats the clients of this name as slow consumers: the broker cuts them off and counts them as such, as if too much had waited
-     * for them. Returns how many there were.
+     * Treats the clients with the given name as slow consumers: the broker disconnects and counts them as if they had exceeded their pending
+     * limit. Returns their number.
      *
      * @throws IllegalArgumentException if no such client is connected
      */
@@ -103,7 +103,8 @@ public final class NatsFaults {
     }
 
     private int close(Predicate<ClientSnapshot> which, CloseReason reason) {
-        // Chosen first: a client may be at the next server before that one is looked at, and would be closed twice.
+        // Selected up front: a client could otherwise reconnect to a server that is visited later, and be closed
+        // twice.
         List<ClientConnection> chosen = new ArrayList<>();
         for (NatsBroker server : broker.running()) {
             for (ClientConnection connection : server.view().clients().open()) {
@@ -132,12 +133,12 @@ public final class NatsFaults {
     }
 
     /**
-     * Stops a server of the cluster, as an operator would: its clients go to the other servers. When this is released, the server
-     * starts again at the same port, with the streams that it had. Accounts are not spared: they all lose the server.
+     * Gracefully stops a server of the cluster; its clients reconnect to the other servers. When the fault is released, the server restarts on
+     * the same port with its streams. Affects all accounts.
      *
      * @param number 1 for the first server
-     * @throws IllegalArgumentException if there is no such server, or it is stopped already
-     * @throws IllegalStateException if the broker is no cluster
+     * @throws IllegalArgumentException if there is no such server, or it is already stopped
+     * @throws IllegalStateException if the broker is not a cluster
      */
     public NatsFault stopServer(int number) {
         TestCluster cluster = requireCluster("stop a server");
@@ -147,11 +148,11 @@ public final class NatsFaults {
     }
 
     /**
-     * Ends a server as {@code kill -9} would: it says nothing more to clients and other servers, and writes nothing more to its store. When
-     * this is released, the server starts again at the same ports, and recovers its streams.
+     * Terminates a server as {@code kill -9} would: it sends nothing more to clients and other servers, and writes nothing more to its store.
+     * When the fault is released, the server restarts on the same ports and recovers its streams.
      *
-     * @throws IllegalArgumentException if there is no such server, or it is stopped already
-     * @throws IllegalStateException if the broker is no cluster
+     * @throws IllegalArgumentException if there is no such server, or it is already stopped
+     * @throws IllegalStateException if the broker is not a cluster
      */
     public NatsFault killServer(int number) {
         TestCluster cluster = requireCluster("kill a server");
@@ -161,10 +162,10 @@ public final class NatsFaults {
     }
 
     /**
-     * Stops a server and starts it again, at the same ports and with the same store. Returns when it is back in the cluster.
+     * Restarts a server on the same ports and with the same store. Returns when it has rejoined the cluster.
      *
-     * @throws IllegalArgumentException if there is no such server, or it is stopped already
-     * @throws IllegalStateException if the broker is no cluster
+     * @throws IllegalArgumentException if there is no such server, or it is already stopped
+     * @throws IllegalStateException if the broker is not a cluster
      */
     public void restartServer(int number) {
         stopServer(number).release();
@@ -195,7 +196,7 @@ public final class NatsFaults {
     }
 
     /**
-     * As {@link #stopServer}, for the server that the client of this name (jnats: {@code connectionName}) is connected to.
+     * Like {@link #stopServer}, for the server that the client with the given name (jnats: {@code connectionName}) is connected to.
      *
      * @throws IllegalArgumentException if no such client is connected
      */
@@ -211,7 +212,8 @@ public final class NatsFaults {
     }
 
     /**
-     * A server by its number, to connect a client to one side of a fault. After each start it is another object with the same address.
+     * Returns a server by number, e.g. to connect a client to one side of a partition. Each restart creates a new instance with the same
+     * address.
      *
      * @throws IllegalArgumentException if there is no such server
      */
@@ -223,20 +225,20 @@ public final class NatsFaults {
      * The number of the server that leads a stream and its consumers, or holds its only replica. During an election it waits for the winner.
      *
      * @throws IllegalArgumentException if there is no such stream
-     * @throws IllegalStateException if the broker is no cluster, or the stream has no leader within a minute
+     * @throws IllegalStateException if the broker is not a cluster, or the stream has no leader within a minute
      */
     public int leaderOf(String stream) {
         int leader = new Leaders(requireCluster("find a leader")).await(account, stream);
-        settle(); // the others learn what a new leader listens to
+        settle(); // let the new leader's interest propagate
         return leader;
     }
 
     /**
-     * Cuts the link between two servers: their connection ends, and what is under way is lost. Both keep their clients and their other
-     * links. Releasing this heals the link, unless another fault cuts it too.
+     * Cuts the link between two servers: their connection is closed, and data in flight is lost. Both keep their clients and their other
+     * links. Releasing the fault heals the link, unless another fault cuts it too.
      *
      * @throws IllegalArgumentException unless these are two servers of the cluster
-     * @throws IllegalStateException if the broker is no cluster
+     * @throws IllegalStateException if the broker is not a cluster
      */
     public NatsFault cutLink(int one, int other) {
         ClusterLink link = requireCluster("cut a link").link(one, other);
@@ -244,10 +246,10 @@ public final class NatsFaults {
     }
 
     /**
-     * Cuts all links of a server, as {@link #cutLink} does. It goes on serving its own clients.
+     * Cuts all links of a server, as {@link #cutLink} does. The server continues to serve its own clients.
      *
      * @throws IllegalArgumentException if there is no such server
-     * @throws IllegalStateException if the broker is no cluster
+     * @throws IllegalStateException if the broker is not a cluster
      */
     public NatsFault cutOffServer(int number) {
         return cut(
@@ -261,12 +263,12 @@ public final class NatsFaults {
     }
 
     /**
-     * Delays everything between two servers, each way, and keeps its order. When this is released, what is under way arrives at once.
+     * Adds latency in both directions between two servers, preserving order. When the fault is released, data in flight arrives immediately.
      *
-     * @param delay in the broker's time: in virtual time nothing arrives until the test has moved the clock that far
-     * @throws IllegalArgumentException unless these are two servers of the cluster whose link is not slow yet, and the delay is more than
-     *     zero and at most a day
-     * @throws IllegalStateException if the broker is no cluster
+     * @param delay in the broker's time: in virtual time nothing arrives until the test has advanced the clock that far
+     * @throws IllegalArgumentException unless these are two servers of the cluster whose link is not slow yet, and the delay is more than zero
+     *     and at most a day
+     * @throws IllegalStateException if the broker is not a cluster
      */
     public NatsFault slowLink(int one, int other, Duration delay) {
         ClusterLink link = requireCluster("slow a link").link(one, other);
@@ -279,20 +281,20 @@ public final class NatsFaults {
             throw new IllegalArgumentException(
                     "Cannot slow " + name + ": it is slow already; release that fault first");
         }
-        settle(); // what was sent before is not delayed
+        settle(); // data sent earlier is not delayed
         link.delay(delay);
         return begin(name + " takes " + delay, () -> 0, () -> broker.cluster().endDelay(link));
     }
 
-    /** Lets no client connect; those that are connected stay. With {@link #disconnectAll} it looks as if the broker were away. */
+    /** Rejects new client connections; existing ones are not affected. Combined with {@link #disconnectAll}, this simulates a broker outage. */
     public NatsFault refuseConnections() {
         FaultPoints.AccountFault refusal = points.refuse(account);
         return begin("new connections are refused", refusal::hits, () -> points.admit(refusal));
     }
 
     /**
-     * Reads on, but answers nothing: what clients send is done, and what they would get for it is held back until this is released.
-     * New connections are refused meanwhile.
+     * Makes the broker unresponsive: it keeps processing what clients send, but withholds its responses until the fault is released. New
+     * connections are rejected meanwhile.
      */
     public NatsFault stopAnswering() {
         FaultPoints.AccountFault silence = points.silence(account);
@@ -303,9 +305,7 @@ public final class NatsFaults {
         });
     }
 
-    /**
-     * Loses the next {@code count} acknowledgements of a stream on their way to publishers: the messages are stored, and nobody is notified.
-     */
+    /** Drops the next {@code count} publish acknowledgments of a stream: the messages are stored, but their publishers are not notified. */
     public NatsFault losePublishAcks(String stream, int count) {
         return lose(
                 count + " acknowledgements of stream " + stream + " are lost",
@@ -313,8 +313,8 @@ public final class NatsFaults {
     }
 
     /**
-     * Loses the next {@code count} acknowledgements for a consumer on their way from clients: its messages come again. Negative
-     * acknowledgements and signs of progress are not counted and not lost.
+     * Drops the next {@code count} client acknowledgments for a consumer, so that the messages are redelivered. Naks and in-progress
+     * acknowledgments are neither counted nor dropped.
      */
     public NatsFault loseAcks(String stream, String consumer, int count) {
         return lose(
@@ -335,19 +335,18 @@ public final class NatsFaults {
     }
 
     /**
-     * Refuses what clients publish to a subject, which may have wildcards, as if their users had no permission.
+     * Rejects messages published to a subject, which may contain wildcards, as a permissions violation.
      *
-     * @throws IllegalArgumentException if {@code subject} is none
+     * @throws IllegalArgumentException if {@code subject} is not a valid subject
      */
     public NatsFault refusePublish(String subject) {
         return refuse("publishing to " + subject + " is refused", refusedPublish, subject);
     }
 
     /**
-     * Refuses subscriptions to a subject, which may have wildcards, as if users had no permission; those that exist are ended with an
-     * error.
+     * Rejects subscriptions to a subject, which may contain wildcards, as a permissions violation; existing ones are closed with an error.
      *
-     * @throws IllegalArgumentException if {@code subject} is none
+     * @throws IllegalArgumentException if {@code subject} is not a valid subject
      */
     public NatsFault refuseSubscribe(String subject) {
         return refuse("subscribing to " + subject + " is refused", refusedSubscribe, subject);
@@ -366,7 +365,7 @@ public final class NatsFaults {
         });
     }
 
-    /** Makes the running servers refuse what is refused now. */
+    /** Applies the current subject faults to the running servers. */
     void applyRefusals() {
         boolean none = refusedPublish.isEmpty() && refusedSubscribe.isEmpty();
         PermissionOptions refused = none
@@ -394,12 +393,12 @@ public final class NatsFaults {
         }
     }
 
-    /** Releases everything. */
+    /** Releases all faults. */
     public void releaseAll() {
         List.copyOf(faults).forEach(NatsFault::release);
     }
 
-    /** What is broken now. */
+    /** Describes the active faults. */
     @Override
     public String toString() {
         return "NatsFaults" + faults;

@@ -6,14 +6,14 @@ import java.time.Instant;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The time of a broker that runs in virtual time ({@code @EmbeddedNats(virtualTime = true)}): it stands still until a test moves it,
- * so that acknowledgement waits, redelivery delays, TTLs, maximum ages and duplicate windows need no waiting.
+ * The clock of a broker that runs in virtual time ({@code @EmbeddedNats(virtualTime = true)}). It stands still until a test advances it, so
+ * tests need not wait for ack waits, redelivery delays, TTLs, maximum ages and duplicate windows.
  *
- * <p>Only the broker lives in this time. Clients go on in real time: a request of a client times out as it always does. Thread-safe;
- * moves take turns.
+ * <p>Only the broker uses this clock. Clients run in real time, so their requests time out as usual. Thread-safe; concurrent advances are
+ * serialized.
  */
 public final class NatsTestClock {
-    /** Time passes in at most so many steps, however often something is due. */
+    /** Maximum number of steps per advance, regardless of how many timers are due. */
     private static final long STEPS_MAX = 100;
 
     private final ManualClock clock;
@@ -25,15 +25,15 @@ public final class NatsTestClock {
         this.settlement = new Settlement(broker.cluster());
     }
 
-    /** The broker's time; it begins with the real time of its start. */
+    /** The broker's current time, which starts at the real time of the broker's start. */
     public Instant now() {
         return clock.now();
     }
 
     /**
-     * Lets {@code time} pass in the broker, from one due moment to the next, and returns when it has done all that became due: what it
-     * sent has been written to the sockets of clients. What the broker has received before counts; a client that publishes
-     * without waiting for an answer has to flush first.
+     * Advances the broker's clock by {@code time}, from one timer to the next. Returns when all work that became due is done and its output
+     * has been written to the client sockets. Only messages that the broker has already received are taken into account, so a client that
+     * publishes without waiting for a reply must flush first.
      *
      * @throws IllegalArgumentException if {@code time} is negative
      */

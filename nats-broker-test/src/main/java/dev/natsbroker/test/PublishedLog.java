@@ -21,11 +21,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
 /**
- * What the clients of an account have published recently, as the broker saw it. It looks on without being a listener: requests that
- * nobody answers still have no responders.
+ * Records the messages that the clients of an account have recently published. It does not count as a subscriber, so requests without one
+ * still get "no responders".
  *
- * <p>Bounded: beyond {@value #MESSAGES_MAX} messages or 64 MiB the oldest are dropped. What clients tell JetStream
- * ({@code $JS.>}) is not kept. Thread-safe: the event loops bring messages, tests read them, under one lock.
+ * <p>Bounded: beyond {@value #MESSAGES_MAX} messages or 64 MiB the oldest are dropped. JetStream requests ({@code $JS.>}) are not recorded.
+ * Thread-safe: event loops append and tests read under one lock.
  */
 final class PublishedLog implements MessageSink, AutoCloseable {
     static final int MESSAGES_MAX = 10_000;
@@ -35,7 +35,7 @@ final class PublishedLog implements MessageSink, AutoCloseable {
     private static final byte[] SID = "test".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] JETSTREAM = "$JS.".getBytes(StandardCharsets.US_ASCII);
 
-    /** What it has in the account on each server. */
+    /** The recording subscription in each server's instance of the account. */
     private final Map<Account, Subscription> subscriptions = new ConcurrentHashMap<>();
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -44,7 +44,7 @@ final class PublishedLog implements MessageSink, AutoCloseable {
     private long bytes;
     private long dropped;
 
-    /** Begins to look on in the account, as one server has it. A message is seen where its publisher is connected. */
+    /** Starts recording in one server's instance of the account. A message is recorded on the server that its publisher is connected to. */
     void watch(Account account) {
         Subscription subscription = new Subscription(this, EVERYTHING, null, SID);
         subscriptions.put(account, subscription);
@@ -57,7 +57,7 @@ final class PublishedLog implements MessageSink, AutoCloseable {
         subscriptions.clear();
     }
 
-    // ---- what the broker shows ----
+    // ---- recording ----
 
     @Override
     public boolean deliver(Message message, Subscription own, DeliveryBatch batch) {
@@ -121,7 +121,7 @@ final class PublishedLog implements MessageSink, AutoCloseable {
         return true;
     }
 
-    // ---- what tests ask ----
+    // ---- queries ----
 
     /** All messages that {@code wanted} accepts, oldest first. */
     List<PublishedMessage> find(Predicate<PublishedMessage> wanted) {
@@ -133,7 +133,7 @@ final class PublishedLog implements MessageSink, AutoCloseable {
         }
     }
 
-    /** The same once there are {@code count}, or when {@code timeout} has passed. */
+    /** Like {@link #find}, but first waits until there are {@code count} messages or {@code timeout} has elapsed. */
     List<PublishedMessage> await(Predicate<PublishedMessage> wanted, int count, Duration timeout)
             throws InterruptedException {
         long left = timeout.toNanos();
@@ -151,8 +151,8 @@ final class PublishedLog implements MessageSink, AutoCloseable {
     }
 
     /**
-     * Accepts the messages of subjects that match. A pattern that begins with a wildcard does not match inboxes, nor subjects that begin
-     * with {@code $}: those are asked for by their first token.
+     * Accepts the messages of subjects that match. A pattern that begins with a wildcard does not match inboxes, nor subjects that begin with
+     * {@code $}: to match those, name their first token.
      */
     static Predicate<PublishedMessage> matching(String pattern) {
         if (!Subjects.isValid(pattern)) {
@@ -166,7 +166,7 @@ final class PublishedLog implements MessageSink, AutoCloseable {
                                 || message.subject().startsWith("_INBOX.")));
     }
 
-    /** Forgets everything so far. */
+    /** Discards all recorded messages. */
     void clear() {
         lock.lock();
         try {
@@ -178,7 +178,7 @@ final class PublishedLog implements MessageSink, AutoCloseable {
         }
     }
 
-    /** How many messages there are, and how many were dropped because they were too many, for failure messages. */
+    /** Describes how many messages were recorded and how many of them were evicted, for failure messages. */
     String size() {
         lock.lock();
         try {

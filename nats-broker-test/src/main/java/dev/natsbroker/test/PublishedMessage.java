@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  * A message that a client published.
  *
  * @param subject the subject that it was published to, after the account's mappings
- * @param replyTo the subject for replies; null without
- * @param headers values by header name, in the order of the message; names are those of the publisher, letter by letter
- * @param data the payload; not to be changed
- * @param client the name that the client gave itself; null without
+ * @param replyTo the subject for replies; null if absent
+ * @param headers values by header name, in the order of the message; names are spelled exactly as published
+ * @param data the payload; must not be modified
+ * @param client the client's connection name; null if absent
  */
 public record PublishedMessage(
         String subject,
@@ -28,7 +28,7 @@ public record PublishedMessage(
         return new String(data, StandardCharsets.UTF_8);
     }
 
-    /** The first value of a header; null without. */
+    /** The first value of a header; null if absent. */
     public @Nullable String header(String name) {
         List<String> values = headers.get(name);
         return values == null || values.isEmpty() ? null : values.get(0);

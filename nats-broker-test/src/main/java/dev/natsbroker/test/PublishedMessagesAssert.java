@@ -1,6 +1,6 @@
 package dev.natsbroker.test;
 
-/** Assertions about what clients have published to some subjects; made by {@link NatsAssertions#published}. */
+/** Assertions about the messages published to matching subjects; created by {@link NatsAssertions#published}. */
 public final class PublishedMessagesAssert extends AbstractMessagesAssert<PublishedMessagesAssert> {
     PublishedMessagesAssert(PublishedLog log, String pattern) {
         super(log, PublishedLog.matching(pattern), "messages published to " + pattern);

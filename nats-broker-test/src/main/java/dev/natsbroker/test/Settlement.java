@@ -16,22 +16,22 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
 /**
- * Waits until a broker has done everything that was begun.
+ * Waits until a broker has finished all work in progress.
  *
- * <p>Work goes from one thread of the broker to the next by tasks that each runs in the order in which they came. So a round that
- * has been through all threads has seen every task that was there when it began, and each further round those that these have
- * made. When several rounds in a row have moved no message and nothing waits for the disk, no work is left.
+ * <p>Work passes between broker threads as tasks, which each thread runs in FIFO order. A round trip through all threads therefore completes
+ * every task that existed when it began, and each further round completes the tasks that those created. When several consecutive rounds move
+ * no message and no disk I/O is pending, no work is left.
  */
 final class Settlement {
-    /** Longer than any way through the broker: from a timer over a lane, the registry and the lane again to the sockets. */
+    /** Longer than any path through the broker: from a timer through a lane, the registry and the lane again to the sockets. */
     private static final int QUIET_ROUNDS = 5;
 
-    /** Servers exchange heartbeats in real time. On a slow machine every few rounds meet one, so this many have to do. */
+    /** Servers exchange heartbeats in real time. On a slow machine one occurs every few rounds, so the number of rounds is capped. */
     private static final int CLUSTER_ROUNDS_MAX = 200;
 
     private static final int ROUND_SECONDS_MAX = 30;
 
-    /** What one thread says: how much it has moved, whether it waits for the disk, and when its next timer is due. */
+    /** The status of one thread: its activity count, whether it waits for the disk, and when its next timer is due. */
     private record Word(long moved, boolean waiting, long untilDueNanos) {}
 
     private final TestCluster cluster;
@@ -41,10 +41,10 @@ final class Settlement {
     }
 
     /**
-     * Waits.
+     * Waits until the broker is idle.
      *
      * @return nanoseconds of the broker's time until something is due, {@link Long#MAX_VALUE} if nothing is
-     * @throws IllegalStateException if the broker has stopped, or a thread of it does not answer within half a minute
+     * @throws IllegalStateException if the broker has stopped, or a thread of it does not respond within half a minute
      */
     long await() {
         if (cluster.running().isEmpty()) {
@@ -99,7 +99,7 @@ final class Settlement {
         }
     }
 
-    /** The loop answers after a look at its sockets: plain tasks that follow each other closely would all run before it reads again. */
+    /** Makes the loop respond only after it has polled its sockets: plain tasks in quick succession would all run before its next read. */
     private static CompletableFuture<Word> ask(LoopContext loop, LongSupplier moved) {
         return CompletableFuture.supplyAsync(
                 () -> new Word(moved.getAsLong(), false, loop.timers().nextDelayNanos()),

@@ -19,8 +19,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The broker that test contexts of this JVM share: it starts for the first of them and stops with the last. Each has an account of its
- * own, with its own user, which goes with its streams when the context is closed. Thread-safe: openings and closings take turns.
+ * The broker shared by the test contexts of this JVM; it starts with the first and stops with the last. Each context has its own account and
+ * user, which are removed, along with its streams, when the context closes. Thread-safe: opening and closing are serialized.
  */
 final class SharedBroker {
     private static final int DELETE_SECONDS_MAX = 30;

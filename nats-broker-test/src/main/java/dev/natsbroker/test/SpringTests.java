@@ -9,7 +9,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
 import org.springframework.context.ApplicationContext;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 
-/** What the JUnit extension has to know of Spring's. Spring need not be there: only {@link OfSpring} refers to it. */
+/** Bridges the JUnit extension to Spring's. Spring is optional: only {@link OfSpring} refers to it. */
 final class SpringTests {
     private static final String EXTENSION = "org.springframework.test.context.junit.jupiter.SpringExtension";
 
@@ -30,12 +30,12 @@ final class SpringTests {
         return false;
     }
 
-    /** Whether Spring itself gives the test this parameter, as one to be autowired. */
+    /** Whether Spring resolves this parameter by autowiring. */
     static boolean resolves(ParameterContext parameter, ExtensionContext context) {
         return isOne(context) && OfSpring.resolves(parameter, context);
     }
 
-    /** The account of the test's application context; null if it is no Spring test, or the context has none. */
+    /** The account of the test's application context; null if it is not a Spring test, or the context has none. */
     static @Nullable TestAccount accountOf(ExtensionContext context) {
         return isOne(context) ? OfSpring.account(context) : null;
     }

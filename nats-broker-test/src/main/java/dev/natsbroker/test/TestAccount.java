@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The account of a test class or a test context, on a broker of its own or a shared one, with what tests do to it. */
+/** The account of a test class or test context, on a dedicated or shared broker, with its faults, assertions and clock. */
 final class TestAccount implements AutoCloseable {
-    /** How clients get into an account. */
+    /** The credentials for connecting to an account. */
     record Login(
             String account,
             @Nullable String user,
@@ -20,7 +20,7 @@ final class TestAccount implements AutoCloseable {
             @Nullable String token) {
         private static final Login ANONYMOUS = new Login(Account.DEFAULT_NAME, null, null, null);
 
-        /** This user of the options, or the first one that has a password; without users nobody needs one. */
+        /** Returns the given user of the options, or the first user with a password; without users, no credentials are needed. */
         static Login of(BrokerOptions options, @Nullable String user) {
             AuthorizationOptions authorization = options.authorization();
             if (authorization.token() != null) {
@@ -50,7 +50,7 @@ final class TestAccount implements AutoCloseable {
             }
         }
 
-        /** Leaves the secrets out. */
+        /** Omits the secrets. */
         @Override
         public String toString() {
             return user == null ? account : account + "/" + user;
@@ -73,9 +73,9 @@ final class TestAccount implements AutoCloseable {
     }
 
     /**
-     * For the settings of an annotation: on the shared broker if that will do.
+     * Opens an account for an annotation's settings, on the shared broker if possible.
      *
-     * @param user whose account is meant if the configuration has this user; null for the first one
+     * @param user the user whose account to use, if the configuration has that user; null for the first user
      */
     static TestAccount open(EmbeddedSettings settings, @Nullable String user) {
         return settings.isShareable()
@@ -83,7 +83,7 @@ final class TestAccount implements AutoCloseable {
                 : alone(settings.options(), settings.virtualTime(), settings.servers(), user);
     }
 
-    /** On a broker of its own, which stops with it. */
+    /** Opens an account on a dedicated broker, which stops when the account is closed. */
     static TestAccount alone(BrokerOptions options, boolean virtualTime, int servers, @Nullable String user) {
         TestBroker broker = TestBroker.start(options, virtualTime, servers);
         BrokerOptions inForce = broker.broker().options();
@@ -92,7 +92,7 @@ final class TestAccount implements AutoCloseable {
         return account;
     }
 
-    /** On a running broker that has this account; {@code whenClosed} ends what was made for it. */
+    /** Uses an existing account of a running broker; {@code whenClosed} releases its resources. */
     static TestAccount on(TestBroker broker, Login login, Runnable whenClosed) {
         return new TestAccount(broker, login, whenClosed);
     }
@@ -101,7 +101,7 @@ final class TestAccount implements AutoCloseable {
         return broker.broker();
     }
 
-    /** Where clients reach the servers; stopped ones are among them, because they may come back. */
+    /** The client URLs of the servers, including stopped ones, which may be restarted. */
     List<String> urls() {
         return broker.cluster().servers().stream()
                 .map(server -> server.broker().clientUri().toString())
@@ -120,7 +120,7 @@ final class TestAccount implements AutoCloseable {
         return accounts.watch(login.account()).assertions();
     }
 
-    /** Releases what a test has left broken, in all accounts. */
+    /** Releases the remaining faults of a test in all accounts. */
     void releaseFaults() {
         accounts.releaseFaults();
     }

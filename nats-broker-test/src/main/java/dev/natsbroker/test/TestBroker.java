@@ -7,10 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A broker for tests, with what only tests need: a clock to be moved, places to break something, streams that leave nothing. It may be a
- * cluster.
- */
+/** A standalone or clustered broker for tests, with a virtual clock, fault injection points and temporary stream storage. */
 final class TestBroker implements AutoCloseable {
     private final TestCluster cluster;
     private final FaultPoints faultPoints;

@@ -13,14 +13,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** The servers of a test broker: one that stands alone, or several that are connected to each other. Numbers begin with 1. */
+/** The servers of a test broker: a standalone server or a cluster. Servers are numbered from 1. */
 final class TestCluster implements AutoCloseable {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final Duration JOIN_MAX = Duration.ofSeconds(30);
 
     private final List<TestServer> servers;
     private final @Nullable ClusterNetwork network;
-    /** Held from a change until the servers have followed it. */
+    /** Held from the start of a change until the servers have reacted to it. */
     private final ReentrantLock changing = new ReentrantLock();
 
     private TestCluster(List<TestServer> servers, @Nullable ClusterNetwork network) {
@@ -115,12 +115,12 @@ final class TestCluster implements AutoCloseable {
         change(() -> links.forEach(ClusterLink::cut));
     }
 
-    /** Takes {@link #cut} back, and returns when the servers that can be connected are. */
+    /** Reverts {@link #cut}, and returns when all servers that can reach each other are connected. */
     void heal(List<ClusterLink> links) {
         mend(() -> links.forEach(ClusterLink::heal));
     }
 
-    /** Makes a link fast again, and returns when its servers are connected: they may have given it up meanwhile. */
+    /** Removes a link's delay, and returns when its servers are connected: they may have closed the route meanwhile. */
     void endDelay(ClusterLink link) {
         mend(() -> link.delay(Duration.ZERO));
     }
@@ -133,7 +133,7 @@ final class TestCluster implements AutoCloseable {
         });
     }
 
-    /** The same, but the server says nothing more to anybody. */
+    /** Kills a server, which sends nothing more, and returns when the others have noticed. */
     void kill(int number) {
         change(() -> {
             network().locate(number, ClusterLink.NOWHERE);
@@ -143,7 +143,7 @@ final class TestCluster implements AutoCloseable {
         });
     }
 
-    /** Starts a stopped server again, which lets no clients in yet, and returns when it is connected to all that it can reach. */
+    /** Restarts a stopped server without accepting clients yet, and returns when it is connected to all reachable servers. */
     void startAgain(int number) {
         TestServer server = server(number);
         mend(() -> {
@@ -166,13 +166,13 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Waits for the elections, unless a link that is still broken may keep them from ending. */
+    /** Waits for the elections, unless a faulty link may prevent them from completing. */
     void awaitJetStream() {
         boolean areLinksFine = network().pairs().stream()
                 .noneMatch(pair -> pair.link().isCut() || pair.link().isSlow());
         if (areLinksFine && running().size() > servers.size() / 2) {
             new Leaders(this).awaitAll();
-            new Settlement(this).await(); // the others learn what new leaders listen to
+            new Settlement(this).await(); // let the interest of new leaders propagate
         }
     }
 
@@ -192,7 +192,7 @@ final class TestCluster implements AutoCloseable {
         try {
             network().pairs().forEach(pair -> awaitJoined(pair, end));
             if (!running().isEmpty()) {
-                new Settlement(this).await(); // they tell each other who listens
+                new Settlement(this).await(); // let the servers exchange their interest
             }
         } finally {
             network().pairs().forEach(pair -> pair.link().resumeDelay());

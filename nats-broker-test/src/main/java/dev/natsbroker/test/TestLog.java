@@ -5,8 +5,8 @@ import dev.natsbroker.broker.runtime.Slf4jLog;
 import java.net.URI;
 
 /**
- * The log of a broker for tests. One line says where it listens; what a server tells its operator otherwise is of level debug, since
- * test output is about the test. Warnings and errors stay.
+ * The log of a test broker. One line reports the listen address; other informational messages are lowered to debug level to keep test output
+ * focused. Warnings and errors are unchanged.
  */
 final class TestLog implements ServerLog {
     private final ServerLog log;
@@ -34,7 +34,7 @@ final class TestLog implements ServerLog {
         return log.isEnabled(lowered(level));
     }
 
-    /** What a killed server complains of while its threads end is no news for the test. */
+    /** Errors that a killed server logs while its threads terminate are irrelevant to the test. */
     void killed() {
         isKilled = true;
     }

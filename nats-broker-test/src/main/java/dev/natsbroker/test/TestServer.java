@@ -18,10 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One server of a {@link TestBroker}. It can start again after it was stopped: at the same ports, with the streams that it had.
- * Whoever starts and stops it takes turns.
- */
+/** One server of a {@link TestBroker}. It can be restarted on the same ports with its streams. Callers must serialize starts and stops. */
 final class TestServer implements AutoCloseable {
     private final FaultPoints faultPoints;
     private final @Nullable ManualClock clock;
@@ -31,7 +28,7 @@ final class TestServer implements AutoCloseable {
     private volatile TestLog log = new TestLog();
     private volatile @Nullable DetachableDisk disk;
     private volatile NatsBroker broker;
-    /** Whether clients are let in. */
+    /** Whether clients are accepted. */
     private volatile boolean isOpen = true;
 
     private TestServer(BrokerOptions options, FaultPoints faultPoints, @Nullable ManualClock clock) {
@@ -39,7 +36,7 @@ final class TestServer implements AutoCloseable {
         this.clock = clock;
         Path store = options.jetStream().storeDirectory();
         this.memory = EmbeddedSettings.MEMORY.equals(store) ? new MemoryDisk() : null;
-        // The library behind replicated logs makes folders on the real disk, wherever the data is.
+        // The Raft library creates directories on the real disk, regardless of where the data is stored.
         boolean needsFolder =
                 EmbeddedSettings.FOLDER.equals(store) || (memory != null && options.hasJetStreamCluster());
         this.folder = needsFolder ? temporaryFolder() : null;
@@ -54,7 +51,7 @@ final class TestServer implements AutoCloseable {
         }
     }
 
-    /** Starts a server; {@link EmbeddedSettings#MEMORY} and {@link EmbeddedSettings#FOLDER} as store directory are what they stand for. */
+    /** Starts a server, resolving the {@link EmbeddedSettings#MEMORY} and {@link EmbeddedSettings#FOLDER} markers for the store directory. */
     static TestServer start(BrokerOptions options, FaultPoints faultPoints, @Nullable ManualClock clock) {
         return new TestServer(options, faultPoints, clock);
     }
@@ -76,7 +73,7 @@ final class TestServer implements AutoCloseable {
             builder.clock(clock);
         }
         Disk store = memory == null ? Disk.system() : memory;
-        // A directory of the configuration may be shared, and is locked only on the system's own disk.
+        // A configured directory may be shared, and is locked only on the real disk.
         boolean isOwnStore = memory != null || folder != null;
         DetachableDisk detachable = isOwnStore && options.cluster().port() != 0 ? new DetachableDisk(store) : null;
         disk = detachable;
@@ -113,7 +110,7 @@ final class TestServer implements AutoCloseable {
                         .anyMatch(route -> route.connection().serverId().equals(other.broker.serverId()));
     }
 
-    /** Ends the pauses between its attempts to connect, which in virtual time would last until the test moves the clock. */
+    /** Skips the delay between route connection attempts, which in virtual time would last until the test advances the clock. */
     void connectRoutesNow() {
         ServersView others = broker.view().servers();
         if (broker.isRunning() && others != null) {
@@ -121,7 +118,7 @@ final class TestServer implements AutoCloseable {
         }
     }
 
-    /** Stops the server without a word to its clients, and without another write to its store. */
+    /** Stops the server without notifying its clients or writing to its store again. */
     void kill() {
         isOpen = false;
         log.killed();
@@ -134,9 +131,9 @@ final class TestServer implements AutoCloseable {
     }
 
     /**
-     * Starts the stopped server again; it refuses clients until {@link #open()}.
+     * Restarts the stopped server; it rejects clients until {@link #open()}.
      *
-     * @param options those that it had, with its ports and routes
+     * @param options its previous options, with its ports and routes
      */
     void startAgain(BrokerOptions options) {
         isOpen = false;
@@ -144,7 +141,7 @@ final class TestServer implements AutoCloseable {
         broker = run(options);
     }
 
-    /** Lets clients in. */
+    /** Starts accepting clients. */
     void open() {
         isOpen = true;
     }

@@ -8,9 +8,9 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** The accounts of a broker that a test looks at, or breaks something in. Thread-safe. */
+/** The accounts of a broker in which a test records messages or injects faults. Thread-safe. */
 final class WatchedAccounts implements AutoCloseable {
-    /** What a test has of an account. */
+    /** The message log, faults and assertions of an account. */
     record Watched(PublishedLog published, NatsFaults faults, NatsAssertions assertions) {}
 
     private final TestBroker broker;
@@ -43,14 +43,14 @@ final class WatchedAccounts implements AutoCloseable {
                 published, new NatsFaults(broker, name, this), new NatsAssertions(broker, name, published, this));
     }
 
-    /** The account as each running server has it. */
+    /** Each running server's instance of the account. */
     List<Account> find(String name) {
         return broker.running().stream()
                 .flatMap(server -> Stream.ofNullable(server.view().accounts().find(name)))
                 .toList();
     }
 
-    /** Looks at what happens on a server that has started again, too, and breaks there what is broken elsewhere. */
+    /** Extends recording and the active faults to a restarted server. */
     void include(NatsBroker server) {
         watched.forEach((name, each) -> {
             Account account = server.view().accounts().find(name);

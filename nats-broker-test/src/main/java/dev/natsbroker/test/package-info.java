@@ -1,4 +1,4 @@
-/** Runs a broker beside JUnit and Spring tests, moves its time, breaks it, and tells what it saw. */
+/** An embedded broker for JUnit and Spring tests, with virtual time, fault injection and assertions. */
 @NullMarked
 package dev.natsbroker.test;
 

@@ -18,9 +18,9 @@ import org.springframework.test.context.BootstrapWith;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 
 /**
- * Tests the NATS part of a Spring Boot application alone: components with listeners, services and exchanges, and the
- * auto-configuration of NATS, JSON and validation, on an embedded broker. What the listeners need is brought as test doubles
- * ({@code @MockitoBean}) or by {@code @Import}.
+ * Test slice for the NATS part of a Spring Boot application. Loads only components with listeners, services and exchanges, and the
+ * auto-configuration of NATS, JSON and validation, on an embedded broker. Provide the listeners' dependencies as test doubles
+ * ({@code @MockitoBean}) or with {@code @Import}.
  *
  * <pre>{@code
  * @NatsTest
@@ -47,27 +47,27 @@ import org.springframework.test.context.junit.jupiter.SpringExtension;
 @AutoConfigureNats
 @ImportAutoConfiguration
 public @interface NatsTest {
-    /** Properties as {@code key=value} for the environment of the application. */
+    /** Properties in {@code key=value} form to add to the Spring environment. */
     String[] properties() default {};
 
-    /** Whether only components with NATS annotations are found. */
+    /** Whether component scanning includes only components with NATS annotations. */
     boolean useDefaultFilters() default true;
 
-    /** Further components to be found. */
+    /** Filters for additional components to include. */
     Filter[] includeFilters() default {};
 
-    /** Components not to be found. */
+    /** Filters for components to exclude. */
     Filter[] excludeFilters() default {};
 
-    /** Auto-configuration to leave out. */
+    /** Auto-configuration classes to exclude. */
     @AliasFor(annotation = ImportAutoConfiguration.class, attribute = "exclude")
     Class<?>[] excludeAutoConfiguration() default {};
 
-    /** Where JetStream keeps its streams. */
+    /** Where JetStream stores its streams. */
     @AliasFor(annotation = EmbeddedNats.class, attribute = "jetStream")
     JetStreamStore jetStream() default JetStreamStore.MEMORY;
 
-    /** Whether the broker's time stands still until a test moves it. */
+    /** Whether the broker uses virtual time, which stands still until a test advances it. */
     @AliasFor(annotation = EmbeddedNats.class, attribute = "virtualTime")
     boolean virtualTime() default false;
 }

@@ -2,5 +2,5 @@ package dev.natsbroker.test.autoconfigure;
 
 import org.springframework.boot.test.autoconfigure.TestSliceTestContextBootstrapper;
 
-/** Makes the contexts of {@link NatsTest}. */
+/** Bootstraps the test context for {@link NatsTest}. */
 final class NatsTestContextBootstrapper extends TestSliceTestContextBootstrapper<NatsTest> {}

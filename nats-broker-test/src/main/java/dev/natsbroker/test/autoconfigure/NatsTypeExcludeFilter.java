@@ -7,11 +7,11 @@ import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.core.type.classreading.MetadataReader;
 import org.springframework.core.type.classreading.MetadataReaderFactory;
 
-/** Keeps out every component that has nothing to do with NATS. */
+/** Excludes all components that are unrelated to NATS. */
 final class NatsTypeExcludeFilter extends StandardAnnotationCustomizableTypeExcludeFilter<NatsTest> {
     private static final String PREFIX = "dev.natsbroker.spring.";
 
-    /** By name, since an application need not have all of them. */
+    /** Referenced by name, since not all of them need be on the class path. */
     private static final Set<String> OF_METHODS = Set.of(
             PREFIX + "annotation.Subscribe",
             PREFIX + "annotation.Subscribes",

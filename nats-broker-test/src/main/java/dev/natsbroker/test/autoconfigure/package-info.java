@@ -1,4 +1,4 @@
-/** Tests of the NATS part of a Spring Boot application alone. */
+/** Test slice for the NATS part of a Spring Boot application. */
 @NullMarked
 package dev.natsbroker.test.autoconfigure;
 

@@ -26,7 +26,7 @@ import org.springframework.util.Assert;
 /** Publishes events to streams; a publication is complete when the stream has stored the message. Thread-safe. */
 final class JetStreamTransport implements EventExternalizationTransport {
     private static final ParserContext TEMPLATE = new TemplateParserContext();
-    /** Blanks, control characters, and a wildcard as the whole token. */
+    /** Matches spaces, control characters, and a token that is a wildcard. */
     private static final Pattern NOT_IN_A_TOKEN = Pattern.compile("[ \\p{Cntrl}]|^[*>]\\z");
 
     private final ExpressionParser parser = new SpelExpressionParser();
@@ -34,7 +34,7 @@ final class JetStreamTransport implements EventExternalizationTransport {
     private final JetStreamOperations jetStream;
     private final EvaluationContext expressions;
 
-    /** A transport; expressions in targets may name beans of {@code beanFactory}. */
+    /** Creates a transport; expressions in targets may reference beans of {@code beanFactory}. */
     JetStreamTransport(
             EventExternalizationConfiguration configuration, JetStreamOperations jetStream, BeanFactory beanFactory) {
         this.configuration = configuration;
@@ -55,7 +55,7 @@ final class JetStreamTransport implements EventExternalizationTransport {
         return message.publishAsync();
     }
 
-    /** The target, and after it the key if there is one: tokens that subscribers and consumers can filter by. */
+    /** The target, followed by the routing key if there is one, as tokens that subscribers and consumers can filter on. */
     private String subjectOf(Object payload, RoutingTarget target) {
         String subject = evaluate(target.getTarget(), payload);
         Assert.state(subject != null, () -> "Target '" + target.getTarget() + "' of event " + payload + " is null");
@@ -63,7 +63,7 @@ final class JetStreamTransport implements EventExternalizationTransport {
         return publishable(key == null || key.isEmpty() ? subject : subject + "." + key);
     }
 
-    /** Values of an event may hold what a subject cannot, and such a publication would never complete. */
+    /** Event values may contain characters that are invalid in a subject, and such a publication would never complete. */
     private static String publishable(String subject) {
         return Arrays.stream(subject.split("\\.", -1))
                 .map(token -> token.isEmpty()
@@ -76,8 +76,8 @@ final class JetStreamTransport implements EventExternalizationTransport {
     }
 
     /**
-     * Design note: Spring Modulith's own {@code BrokerRouting} sees expressions only at the beginning of a target or key, and would have
-     * <code>orders.#{kind}</code> published as it stands.
+     * Design note: Spring Modulith's own {@code BrokerRouting} detects expressions only at the beginning of a target or key, and would publish
+     * to <code>orders.#{kind}</code> literally.
      */
     private @Nullable String evaluate(String text, Object payload) {
         return text.contains(TEMPLATE.getExpressionPrefix())

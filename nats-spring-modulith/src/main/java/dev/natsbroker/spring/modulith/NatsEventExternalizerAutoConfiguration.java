@@ -13,12 +13,12 @@ import org.springframework.modulith.events.support.EventExternalizerModuleListen
 import org.springframework.modulith.events.support.OutboxEventExternalizer;
 import org.springframework.modulith.events.support.OutboxEventExternalizerFactory;
 
-/** Publishes events with {@code @Externalized} to streams; under the properties that Spring Modulith has for all brokers. */
+/** Auto-configuration that publishes {@code @Externalized} events to streams, controlled by Spring Modulith's common externalization properties. */
 @AutoConfiguration(after = EventExternalizationAutoConfiguration.class)
 @ConditionalOnBooleanProperty(name = "spring.modulith.events.externalization.enabled", matchIfMissing = true)
 public final class NatsEventExternalizerAutoConfiguration {
 
-    /** Publishes when the transaction has been committed. */
+    /** Publishes events after the transaction has committed. */
     @Bean
     @ConditionalOnProperty(name = ExternalizationMode.PROPERTY, havingValue = "module-listener", matchIfMissing = true)
     EventExternalizerModuleListener natsEventExternalizer(
@@ -27,7 +27,7 @@ public final class NatsEventExternalizerAutoConfiguration {
                 configuration, new JetStreamTransport(configuration, jetStream, beanFactory));
     }
 
-    /** Publishes what the handler of an outbox gives to it. */
+    /** Publishes the events that an outbox handler passes to it. */
     @Bean
     @ConditionalOnProperty(name = ExternalizationMode.PROPERTY, havingValue = "outbox")
     OutboxEventExternalizer natsOutboxEventExternalizer(

@@ -1,4 +1,4 @@
-/** Events of Spring Modulith applications, published to streams. */
+/** Externalizes Spring Modulith events to JetStream streams. */
 @NullMarked
 package dev.natsbroker.spring.modulith;
 

@@ -2,5 +2,5 @@ package dev.natsbroker.samples.exactlyonce;
 
 import java.math.BigDecimal;
 
-/** A line in the books. */
+/** A ledger entry. */
 record Booking(String paymentId, String account, BigDecimal amount) {}

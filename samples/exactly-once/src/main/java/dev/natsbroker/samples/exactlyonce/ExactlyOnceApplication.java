@@ -13,7 +13,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 import org.springframework.resilience.annotation.EnableResilientMethods;
 
-/** Publishes some payments, each twice, reads the bookings, and ends. */
+/** Publishes some payments, each twice, reads the bookings, and exits. */
 @SpringBootApplication
 @EnableResilientMethods
 class ExactlyOnceApplication {
@@ -29,7 +29,7 @@ class ExactlyOnceApplication {
             for (int i = 1; i <= 3; i++) {
                 Payment payment = new Payment("payment-" + i, "account-7", BigDecimal.TEN);
                 log(payment, till.publish(payment));
-                log(payment, till.publish(payment)); // as if the first confirmation had got lost
+                log(payment, till.publish(payment)); // simulates a retry after a lost publish acknowledgment
             }
             jetStream
                     .fetch("BOOKINGS", "report", 3, Duration.ofSeconds(5), Booking.class)
@@ -51,6 +51,6 @@ class ExactlyOnceApplication {
 
     private static void report(ReceivedMessage<Booking> message) {
         log.info("In the books: {}", message.getPayload());
-        message.ackSync(Duration.ofSeconds(2)); // from here on it will not be delivered again, whatever happens
+        message.ackSync(Duration.ofSeconds(2)); // once this returns, the message is never redelivered
     }
 }

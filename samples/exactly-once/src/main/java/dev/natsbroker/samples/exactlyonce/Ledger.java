@@ -13,9 +13,9 @@ class Ledger {
     private static final Logger log = LoggerFactory.getLogger(Ledger.class);
 
     /**
-     * What it returns is published with a message id made of the payment's place in its stream, then the payment is acknowledged,
-     * and that confirmed. If the process dies in between, the payment comes again, and the booking is made again, with the same
-     * id: the stream of bookings keeps one.
+     * The return value is published with a message id derived from the payment's position in its stream; then the payment is acknowledged with
+     * a double ack. If the process dies in between, the payment is redelivered and the booking is published again with the same id, so the
+     * bookings stream deduplicates it.
      */
     @JetStreamListener(
             stream = "PAYMENTS",

@@ -2,5 +2,5 @@ package dev.natsbroker.samples.exactlyonce;
 
 import java.math.BigDecimal;
 
-/** Money that somebody has paid. The id makes it unique: the same payment never gets another. */
+/** A payment, uniquely identified by its id, which never changes. */
 record Payment(String id, String account, BigDecimal amount) {}

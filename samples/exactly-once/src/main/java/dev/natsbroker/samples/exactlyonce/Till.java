@@ -17,8 +17,8 @@ class Till {
     }
 
     /**
-     * Publishes until the stream confirms. When no confirmation comes, nobody knows whether the stream has the payment: so it is
-     * published again, with the same id, and a stream that has it already says so instead of storing it twice.
+     * Retries until the stream acknowledges the payment. Without an acknowledgment, the payment may or may not be stored, so it is published
+     * again with the same id; if the stream already has it, it reports a duplicate instead of storing it twice.
      */
     @Retryable(
             includes = {NatsTimeoutException.class, NatsConnectionException.class},

@@ -1,4 +1,4 @@
-/** Publishing and processing without loss and without doubles. */
+/** Exactly-once publishing and processing: no loss and no duplicates. */
 @NullMarked
 package dev.natsbroker.samples.exactlyonce;
 

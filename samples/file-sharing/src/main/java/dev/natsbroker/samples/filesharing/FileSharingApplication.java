@@ -14,7 +14,7 @@ import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.io.ResourceLoader;
 
-/** Uploads two files, lists and downloads them, and ends. */
+/** Uploads two files, lists and downloads them, and exits. */
 @SpringBootApplication
 class FileSharingApplication {
     private static final Logger log = LoggerFactory.getLogger(FileSharingApplication.class);
@@ -33,7 +33,7 @@ class FileSharingApplication {
             Path video = files.download("videos/cat.mp4", Files.createDirectories(downloads));
             log.info("Downloaded {} bytes to {}", Files.size(video), video);
 
-            // wherever Spring takes a location: @Value, spring.config.import, templates...
+            // works wherever Spring accepts a resource location: @Value, spring.config.import, templates...
             log.info(resources
                     .getResource("nats-object://files/poems/nats.txt")
                     .getContentAsString(StandardCharsets.UTF_8));

@@ -10,7 +10,7 @@ import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
-/** Tells of new files, whoever has uploaded them. */
+/** Logs new files, regardless of which client uploaded them. */
 @Component
 class NewFiles {
     private static final Logger log = LoggerFactory.getLogger(NewFiles.class);
@@ -22,7 +22,7 @@ class NewFiles {
         this.stores = stores;
     }
 
-    /** Begins when the store is there. The connection ends the watch with itself. */
+    /** Starts once the store exists. The watch ends when the connection closes. */
     @EventListener(ApplicationStartedEvent.class)
     void watch() {
         stores.bucket("files").watch(this::changed);

@@ -12,7 +12,7 @@ import java.util.List;
 import org.springframework.core.io.Resource;
 import org.springframework.stereotype.Component;
 
-/** Files that everybody sees who is connected. They may be of any size: they travel in chunks. */
+/** Files shared by all connected clients. They are transferred in chunks, so they may be of any size. */
 @Component
 class SharedFiles {
     private final ObjectBucket files;
@@ -29,7 +29,7 @@ class SharedFiles {
         return files.list().stream().map(ObjectInfo::getObjectName).sorted().toList();
     }
 
-    /** Copies a file into a folder. Reading fails if the content is not, bit for bit, what was uploaded. */
+    /** Downloads a file into a directory. Fails if the content differs from what was uploaded. */
     Path download(String name, Path folder) throws IOException {
         Resource file = files.get(name);
         Path target = folder.resolve(file.getFilename());

@@ -2,10 +2,14 @@ package dev.natsbroker.samples.orderprocessing;
 
 import org.springframework.stereotype.Component;
 
-/** A bank that is not always well: it answers some customers late, and others never. */
+/** An unreliable bank: payments of some customers succeed only after retries, and those of others never do. */
 @Component
 class Bank {
-    /** @param attempt how often it has been asked, from 1 */
+    /**
+     * Collects the payment for an order.
+     *
+     * @param attempt the number of this attempt, from 1
+     */
     void collect(Order order, long attempt) {
         switch (order.customer()) {
             case "nobody" -> throw new UnknownCustomerException("The bank knows no customer " + order.customer());
@@ -21,7 +25,7 @@ class Bank {
         }
     }
 
-    /** Trying again does not help. */
+    /** A non-retryable failure. */
     static final class UnknownCustomerException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

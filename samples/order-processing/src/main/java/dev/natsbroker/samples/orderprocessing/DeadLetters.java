@@ -7,7 +7,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.stereotype.Component;
 
-/** Shows somebody what could not be processed, and why. The payload is text here: it may be what could not be read. */
+/** Logs the messages that could not be processed, and why. Takes the payload as a string, since it may be the payload that was unreadable. */
 @Component
 class DeadLetters {
     private static final Logger log = LoggerFactory.getLogger(DeadLetters.class);

@@ -7,7 +7,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 
-/** Places orders of all fates, and keeps running. */
+/** Places orders with different outcomes, and keeps running. */
 @SpringBootApplication
 class OrderProcessingApplication {
     public static void main(String[] args) {

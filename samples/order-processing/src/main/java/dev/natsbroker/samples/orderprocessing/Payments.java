@@ -9,7 +9,7 @@ import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.messaging.handler.annotation.SendTo;
 import org.springframework.stereotype.Component;
 
-/** Collects the money for each order. What fails is tried again, later and later; what cannot succeed becomes a dead letter. */
+/** Collects the payment for each order. Failures are retried with an increasing back-off; orders that cannot succeed are dead-lettered. */
 @Component
 class Payments {
     private static final Logger log = LoggerFactory.getLogger(Payments.class);
@@ -20,7 +20,7 @@ class Payments {
         this.bank = bank;
     }
 
-    /** The message is acknowledged when the order that is returned is stored, on its new subject. */
+    /** The message is acknowledged once the returned order has been stored under its new subject. */
     @JetStreamListener(
             stream = "ORDERS",
             consumer = "payments",

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.stereotype.Component;
 
-/** Sees everything that happens to orders, in all regions, and disturbs nobody: it is in no queue group. */
+/** Receives all order messages from all regions. It is not in a queue group, so it takes no messages away from other subscribers. */
 @Component
 class Auditor {
     private static final Logger log = LoggerFactory.getLogger(Auditor.class);

@@ -1,4 +1,4 @@
 package dev.natsbroker.samples.orders;
 
-/** What a customer wants. It travels as JSON. */
+/** A customer's order, sent as JSON. */
 record Order(String id, String product, int quantity) {}

@@ -3,7 +3,7 @@ package dev.natsbroker.samples.orders;
 import dev.natsbroker.spring.core.NatsOperations;
 import org.springframework.stereotype.Component;
 
-/** Takes orders, and tells whoever is interested. It knows neither who that is nor how many. */
+/** Accepts orders and publishes them, without knowing which or how many subscribers there are. */
 @Component
 class OrderDesk {
     private final NatsOperations nats;

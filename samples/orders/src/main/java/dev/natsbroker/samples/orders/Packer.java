@@ -6,7 +6,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.messaging.handler.annotation.DestinationVariable;
 import org.springframework.messaging.handler.annotation.SendTo;
 
-/** One of those who pack orders. They are one queue group: each order goes to one of them, whoever is free. */
+/** Packs orders. The packers form a queue group, so each order is delivered to only one of them. */
 class Packer {
     private static final Logger log = LoggerFactory.getLogger(Packer.class);
 
@@ -16,7 +16,7 @@ class Packer {
         this.name = name;
     }
 
-    /** What it returns is published, with the region of the order in the subject. */
+    /** The return value is published to a subject that contains the order's region. */
     @Subscribe(subjects = "orders.{region}.placed", queue = "packers")
     @SendTo("orders.{region}.packed")
     Parcel pack(Order order, @DestinationVariable String region) {

@@ -9,7 +9,7 @@ import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.stereotype.Component;
 
-/** Asks for prices, and then what services there are. It could as well be another application. */
+/** Requests prices, then discovers the available services. It could just as well be a separate application. */
 @Component
 class Customer implements ApplicationRunner {
     private static final Logger log = LoggerFactory.getLogger(Customer.class);

@@ -4,7 +4,7 @@ import dev.natsbroker.spring.exchange.EnableNatsExchanges;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 
-/** The service, and somebody who uses it. It keeps running, as services do. */
+/** Runs the service and a client of it, and keeps running. */
 @SpringBootApplication
 @EnableNatsExchanges
 class PricingApplication {

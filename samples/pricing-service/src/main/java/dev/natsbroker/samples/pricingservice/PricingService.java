@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 import org.springframework.messaging.handler.annotation.DestinationVariable;
 
-/** Knows the prices. Start it twice, and the requests are shared between the two. */
+/** A service that quotes prices. If you start two instances, they share the requests. */
 @NatsService(name = "pricing", version = "1.0.0", description = "Prices of what we sell", group = "pricing")
 class PricingService {
     private final Map<String, BigDecimal> prices =
             Map.of("tea", new BigDecimal("4.50"), "coffee", new BigDecimal("7.20"));
 
-    /** Answers on {@code pricing.quote.tea} and the like. Any other exception would be an error reply, too: with code 500. */
+    /** Handles subjects such as {@code pricing.quote.tea}. Any other exception also results in an error reply, with code 500. */
     @NatsEndpoint(name = "quote", subject = "quote.{product}")
     Quote quote(@DestinationVariable String product, int quantity) {
         BigDecimal price = prices.get(product);
@@ -24,7 +24,7 @@ class PricingService {
         return new Quote(product, quantity, price.multiply(BigDecimal.valueOf(quantity)));
     }
 
-    /** Answers on {@code pricing.products}: the name is that of the method. */
+    /** Handles {@code pricing.products}: the endpoint name defaults to the method name. */
     @NatsEndpoint
     List<String> products() {
         return prices.keySet().stream().sorted().toList();

@@ -2,5 +2,5 @@ package dev.natsbroker.samples.pricingservice;
 
 import java.math.BigDecimal;
 
-/** What a number of pieces cost. */
+/** The price for a quantity of a product. */
 record Quote(String product, int quantity, BigDecimal total) {}

@@ -7,7 +7,7 @@ import org.springframework.cache.annotation.Cacheable;
 import org.springframework.stereotype.Component;
 import org.springframework.util.StringUtils;
 
-/** Customers, whom it takes long to look up. So they are cached in NATS, for all instances. */
+/** Looks up customers. Lookups are slow, so the results are cached in NATS for all instances. */
 @Component
 class Customers {
     private static final Logger log = LoggerFactory.getLogger(Customers.class);

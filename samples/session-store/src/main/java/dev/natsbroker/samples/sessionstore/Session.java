@@ -3,7 +3,7 @@ package dev.natsbroker.samples.sessionstore;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is known of somebody who has logged in. */
+/** The state of a logged-in user. */
 record Session(String user, List<String> cart) {
     Session with(String product) {
         List<String> more = new ArrayList<>(cart);

@@ -6,7 +6,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
-/** Is notified of every change of a session, whichever instance has made it, and of those that time has ended. */
+/** Receives every session change, from any instance, including expirations. */
 @Component
 class SessionMonitor {
     private static final Logger log = LoggerFactory.getLogger(SessionMonitor.class);

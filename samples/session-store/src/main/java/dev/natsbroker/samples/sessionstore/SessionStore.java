@@ -12,7 +12,7 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.resilience.annotation.Retryable;
 import org.springframework.stereotype.Component;
 
-/** Sessions that all instances of an application share. One that is not used for a time goes away by itself. */
+/** Sessions that all instances of an application share. An inactive session expires automatically. */
 @Component
 class SessionStore {
     private final KeyValueBucket<Session> sessions;
@@ -35,10 +35,7 @@ class SessionStore {
         return sessions.get(id);
     }
 
-    /**
-     * Compare and set: writes only if nobody else has written in between, and otherwise begins again with what the other has
-     * written. The time to live begins again, too.
-     */
+    /** Compare-and-set: writes only if there was no concurrent write, and otherwise retries with the new value. Also resets the time to live. */
     @Retryable(includes = RevisionMismatchException.class, maxRetries = 10, delay = 10, jitter = 10)
     Session addToCart(String id, String product) {
         BucketEntry<Session> entry = sessions.getEntry(id);

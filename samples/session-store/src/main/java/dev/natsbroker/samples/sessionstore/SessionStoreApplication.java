@@ -11,7 +11,7 @@ import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.annotation.Bean;
 import org.springframework.resilience.annotation.EnableResilientMethods;
 
-/** Logs somebody in, fills a cart, and keeps running, so that you see the session expire. */
+/** Logs a user in, fills a cart, and keeps running, so that you see the session expire. */
 @SpringBootApplication
 @EnableCaching
 @EnableResilientMethods
@@ -22,7 +22,7 @@ class SessionStoreApplication {
         SpringApplication.run(SessionStoreApplication.class, args);
     }
 
-    /** Says what type the values of the cache have. */
+    /** Sets the value type of the cache. */
     @Bean
     NatsCacheCustomizer customersCache() {
         return (caches, defaults) -> caches.put("customers", defaults.withValueType(Customer.class));
