@@ -68,7 +68,7 @@ public final class DeadLettersAssert extends AbstractMessagesAssert<DeadLettersA
         try {
             return value == null ? 0 : Long.parseLong(value);
         } catch (NumberFormatException e) {
-            throw new AssertionError("Header " + header + " of " + message + " is no number", e);
+            throw new AssertionError("Header " + header + " of " + message + " is not a number", e);
         }
     }
 }

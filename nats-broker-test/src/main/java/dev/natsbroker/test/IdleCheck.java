@@ -69,7 +69,7 @@ final class IdleCheck {
             long pending = client.traffic().pendingBytes();
             if (client.account().equals(account) && pending > 0) {
                 left.add(pending + " bytes wait for client " + client.traffic().id()
-                        + (client.name() == null ? "" : " \"" + client.name() + "\"") + ", which does not take them");
+                        + (client.name() == null ? "" : " \"" + client.name() + "\"") + ", which is not reading them");
             }
         }
     }
@@ -77,7 +77,7 @@ final class IdleCheck {
     private static void addConsumers(StreamEntry stream, List<String> left) {
         StreamConsumers consumers = stream.consumers();
         if (consumers == null) {
-            left.add("stream " + stream.name() + " is being made");
+            left.add("stream " + stream.name() + " is being created");
             return;
         }
         List<ConsumerInfo> infos = consumers.stream()
@@ -101,9 +101,9 @@ final class IdleCheck {
         if (info.paused()) {
             receivers = "; it is paused";
         } else if (config != null && config.isPush()) {
-            receivers = info.pushBound() ? "" : "; nobody listens to " + config.deliverSubject();
+            receivers = info.pushBound() ? "" : "; no client subscribes to " + config.deliverSubject();
         } else if (info.numWaiting() == 0) {
-            receivers = "; no client asks for messages";
+            receivers = "; no client is pulling messages";
         }
         return "consumer " + info.name() + " of stream " + info.stream() + ": " + info.numPending()
                 + " messages not delivered, " + info.numAckPending() + " delivered and not acknowledged ("

@@ -40,7 +40,7 @@ final class MemberOptions {
         if (options.effectiveSystemAccount() == null) {
             throw new IllegalArgumentException(
                     "Cannot start a cluster with JetStream: its configuration has no system account,"
-                            + " in which servers replicate streams; name a system_account, or say jetStream = NONE");
+                            + " in which servers replicate streams; set a system_account, or use jetStream = NONE");
         }
     }
 

@@ -89,7 +89,7 @@ public final class NatsBrokerExtension
     public NatsTestClock clock() {
         NatsTestClock clock = current().clock();
         if (clock == null) {
-            throw new IllegalStateException("The broker runs in real time; say virtualTime(true) to the builder");
+            throw new IllegalStateException("The broker runs in real time; call virtualTime(true) on the builder");
         }
         return clock;
     }
@@ -182,7 +182,7 @@ public final class NatsBrokerExtension
         NatsTestClock clock = account.clock();
         if (clock == null) {
             throw new ParameterResolutionException(
-                    "The broker runs in real time, which no test moves; say @EmbeddedNats(virtualTime = true)");
+                    "The broker runs in real time, which a test cannot advance; use @EmbeddedNats(virtualTime = true)");
         }
         return clock;
     }

@@ -174,7 +174,7 @@ public final class NatsFaults {
     private TestCluster requireCluster(String action) {
         if (!broker.cluster().hasNetwork()) {
             throw new IllegalStateException(
-                    "Cannot " + action + ": there is only one server; say @EmbeddedNats(servers = 3)");
+                    "Cannot " + action + ": there is only one server; use @EmbeddedNats(servers = 3)");
         }
         return broker.cluster();
     }
@@ -355,7 +355,7 @@ public final class NatsFaults {
     private NatsFault refuse(String what, List<String> refused, String subject) {
         if (!Subjects.isValid(subject)) {
             throw new IllegalArgumentException("Cannot refuse " + Subjects.quote(subject)
-                    + ": it is no subject; use tokens with dots between them, * for one and > for all that follow");
+                    + ": it is not a valid subject; use dot-separated tokens, * for one and > for all that follow");
         }
         refused.add(subject);
         applyRefusals();

@@ -157,7 +157,7 @@ final class PublishedLog implements MessageSink, AutoCloseable {
     static Predicate<PublishedMessage> matching(String pattern) {
         if (!Subjects.isValid(pattern)) {
             throw new IllegalArgumentException("Cannot look for " + Subjects.quote(pattern)
-                    + ": it is no subject; use tokens with dots between them, * for one and > for all that follow");
+                    + ": it is not a valid subject; use dot-separated tokens, * for one and > for all that follow");
         }
         boolean wide = pattern.startsWith("*") || pattern.startsWith(">");
         return message -> Subjects.matches(pattern, message.subject())

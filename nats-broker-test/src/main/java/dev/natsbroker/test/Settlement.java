@@ -111,7 +111,7 @@ final class Settlement {
             return word.orTimeout(ROUND_SECONDS_MAX, TimeUnit.SECONDS).join();
         } catch (CompletionException e) {
             String problem = e.getCause() instanceof TimeoutException
-                    ? "a thread of the broker has not answered for " + ROUND_SECONDS_MAX + "s"
+                    ? "a thread of the broker has not responded for " + ROUND_SECONDS_MAX + "s"
                     : String.valueOf(e.getCause());
             throw new IllegalStateException("Cannot wait for the broker: " + problem + "; is it stopped?", e);
         }

@@ -87,7 +87,7 @@ final class TestServer implements AutoCloseable {
         try {
             return Files.createTempDirectory("nats-test-");
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot make a temporary folder for JetStream: " + e.getMessage(), e);
+            throw new UncheckedIOException("Cannot create a temporary directory for JetStream: " + e.getMessage(), e);
         }
     }
 

@@ -277,7 +277,7 @@ class ClusterFaultsTest {
         void shouldSayHowToGetMore() {
             assertThatIllegalStateException()
                     .isThrownBy(() -> faults.cutLink(1, 2))
-                    .withMessage("Cannot cut a link: there is only one server; say @EmbeddedNats(servers = 3)");
+                    .withMessage("Cannot cut a link: there is only one server; use @EmbeddedNats(servers = 3)");
         }
     }
 }

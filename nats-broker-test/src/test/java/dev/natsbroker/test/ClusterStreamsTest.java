@@ -96,6 +96,6 @@ class ClusterStreamsTest {
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TestAccount.open(settings, null))
-                .withMessageEndingWith("name a system_account, or say jetStream = NONE");
+                .withMessageEndingWith("set a system_account, or use jetStream = NONE");
     }
 }

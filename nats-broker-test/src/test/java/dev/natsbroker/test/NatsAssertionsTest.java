@@ -127,7 +127,7 @@ class NatsAssertionsTest {
         assertThatThrownBy(() -> assertions.awaitIdle(BRIEF))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("consumer worker of stream ORDERS: 1 messages not delivered, 0 delivered")
-                .hasMessageContaining("no client asks for messages");
+                .hasMessageContaining("no client is pulling messages");
         worker.fetch(1, LIMIT).get(0).ack();
         assertions.awaitIdle(LIMIT);
         assertions.published("$JS.>").isEmpty();

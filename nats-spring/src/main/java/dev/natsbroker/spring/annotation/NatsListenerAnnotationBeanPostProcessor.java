@@ -164,7 +164,7 @@ public final class NatsListenerAnnotationBeanPostProcessor
         } catch (IllegalArgumentException | IllegalStateException e) {
             throw new BeanCreationException(
                     bean.name(),
-                    "NATS listener of " + bean.targetClass().getName() + " cannot be made: " + e.getMessage(),
+                    "NATS listener of " + bean.targetClass().getName() + " cannot be created: " + e.getMessage(),
                     e);
         }
     }

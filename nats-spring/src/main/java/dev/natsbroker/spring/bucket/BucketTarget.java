@@ -72,8 +72,7 @@ public record BucketTarget(
 
     private NatsException interrupted(String what, InterruptedException e) {
         Thread.currentThread().interrupt();
-        return new NatsException(
-                failure(what) + ": the thread was interrupted; whether the server has done it is not known", e);
+        return new NatsException(failure(what) + ": the thread was interrupted; the outcome is unknown", e);
     }
 
     /** Translates an error response of the server into this library's exception. */
@@ -95,7 +94,7 @@ public record BucketTarget(
     private NatsException away(String what, Exception e) {
         return new NatsConnectionException(
                 failure(what) + ": the connection is " + connection.getStatus()
-                        + "; whether the server has done it is not known if it was lost just now",
+                        + "; if it was lost during the call, the outcome is unknown",
                 e);
     }
 
@@ -110,11 +109,10 @@ public record BucketTarget(
             return refused(what, refusal);
         } catch (IOException silence) {
             return new NatsTimeoutException(
-                    failure(what) + ": JetStream does not answer (" + e.getMessage()
+                    failure(what) + ": JetStream does not respond (" + e.getMessage()
                             + "); check that it is enabled for this account and that its API is permitted",
                     e);
         }
-        return new NatsTimeoutException(
-                failure(what) + ": " + e.getMessage() + "; whether the server has done it is not known", e);
+        return new NatsTimeoutException(failure(what) + ": " + e.getMessage() + "; the outcome is unknown", e);
     }
 }

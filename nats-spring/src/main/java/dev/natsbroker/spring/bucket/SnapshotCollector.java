@@ -33,7 +33,8 @@ public final class SnapshotCollector<T> implements Watcher<T> {
         while (true) {
             Optional<T> next = received.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
             if (next == null) {
-                throw new IOException("Nothing more came within " + timeout + " after " + entries.size() + " entries");
+                throw new IOException(
+                        "No further entry arrived within " + timeout + " after " + entries.size() + " entries");
             }
             if (next.isEmpty()) {
                 return entries;

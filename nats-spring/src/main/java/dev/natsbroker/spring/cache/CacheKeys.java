@@ -48,7 +48,7 @@ final class CacheKeys {
         Method toString = ReflectionUtils.findMethod(key.getClass(), "toString");
         if (toString == null || toString.getDeclaringClass() == Object.class) {
             throw new IllegalArgumentException("Cache key of " + key.getClass()
-                    + " does not say what it is: give the class a toString() of its content, or the annotation a key");
+                    + " has no value-based toString(): override toString(), or set a key in the annotation");
         }
         return key.toString();
     }

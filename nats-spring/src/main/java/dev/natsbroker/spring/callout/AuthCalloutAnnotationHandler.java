@@ -64,8 +64,8 @@ public final class AuthCalloutAnnotationHandler implements ListenerAnnotationHan
             Assert.state(
                     !other.getSources().equals(List.of(AuthCalloutEndpoint.SUBJECT))
                             || !other.getConnectionName().equals(connection),
-                    () -> "'" + other.getId() + "' already decides who may connect, on connection '" + connection
-                            + "'; let one method decide, or name another connection");
+                    () -> "'" + other.getId() + "' is already the auth callout on connection '" + connection
+                            + "'; use only one @AuthCallout method, or name another connection");
         }
     }
 
@@ -76,7 +76,7 @@ public final class AuthCalloutAnnotationHandler implements ListenerAnnotationHan
                 : named;
         Assert.state(
                 issuer != null,
-                "There is no key to sign its answers with; set nats.auth-callout.issuer-seed, or add one bean of type "
+                "There is no key to sign its responses with; set nats.auth-callout.issuer-seed, or add one bean of type "
                         + CalloutIssuer.class.getName());
         return issuer;
     }

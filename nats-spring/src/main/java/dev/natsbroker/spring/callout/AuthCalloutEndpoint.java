@@ -88,10 +88,10 @@ public final class AuthCalloutEndpoint implements NatsListenerEndpoint {
         ListenerMethod called = defaults.createMethodFactory().create(bean, method, AuthRequest.class);
         Assert.isTrue(
                 called.hasResult(),
-                () -> called.getShortLogMessage() + " decides about nobody; it must return an "
+                () -> called.getShortLogMessage() + " does not return a decision; it must return an "
                         + AuthDecision.class.getName());
         // The server configuration needs the public keys, which cannot be read off the seeds.
-        log.info("Auth callout '{}' answers for auth_callout with issuer {}{}", getId(), issuer.getPublicKey(), xkey());
+        log.info("Auth callout '{}' serves auth_callout with issuer {}{}", getId(), issuer.getPublicKey(), xkey());
         CalloutHandler handler = new CalloutHandler(getId(), called, issuer);
         listener.setHandler(handler);
         listener.setErrorHandler(handler);

@@ -130,8 +130,8 @@ public record AuthorizedUser(
             for (String subject : joined(allow, deny)) {
                 Assert.isTrue(
                         pattern.matcher(subject).matches(),
-                        () -> "'" + subject + "' is no subject that a user may " + what
-                                + "; it needs tokens with dots between them, without blanks");
+                        () -> "'" + subject + "' is not a subject that a user may " + what
+                                + "; use dot-separated tokens without spaces");
             }
         }
     }

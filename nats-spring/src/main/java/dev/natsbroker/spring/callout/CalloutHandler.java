@@ -64,9 +64,9 @@ final class CalloutHandler implements ListenerHandler, NatsListenerErrorHandler 
         AuthRequest request = read(received);
         boolean late = failure.getFailure() instanceof ListenerTimeoutException;
         if (late) {
-            log.warn("{}; {} is turned away", failure.getFailure().getMessage(), client(request));
+            log.warn("{}; {} is rejected", failure.getFailure().getMessage(), client(request));
         } else {
-            log.error("Auth callout '{}' failed; {} is turned away", id, client(request), failure);
+            log.error("Auth callout '{}' failed; {} is rejected", id, client(request), failure);
         }
         return answer(
                 received,
@@ -79,7 +79,7 @@ final class CalloutHandler implements ListenerHandler, NatsListenerErrorHandler 
         String expected = request.issuer();
         if (!issuer.getPublicKey().equals(expected) && !warned.getAndSet(true)) {
             log.warn(
-                    "Auth callout '{}' signs its answers as {}, but server {} expects {}, and will turn everybody away: set"
+                    "Auth callout '{}' signs its responses as {}, but server {} expects {}, and will reject every client: set"
                             + " nats.auth-callout.issuer-seed to the seed of that key, or the server's auth_callout issuer to {}",
                     id,
                     issuer.getPublicKey(),
@@ -107,7 +107,7 @@ final class CalloutHandler implements ListenerHandler, NatsListenerErrorHandler 
                     + AuthDecision.class.getName());
         }
         if (decided instanceof AuthDecision.Refusal refusal) {
-            log.debug("Auth callout '{}' turns {} away: {}", id, client(request), refusal.reason());
+            log.debug("Auth callout '{}' rejects {}: {}", id, client(request), refusal.reason());
         }
         return issuer.seal(issuer.answer(request, decided).getBytes(StandardCharsets.US_ASCII), xkeyOf(message));
     }

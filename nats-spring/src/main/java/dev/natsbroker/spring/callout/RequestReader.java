@@ -45,7 +45,8 @@ final class RequestReader {
         }
         Instant expires = Instant.ofEpochSecond(JsonValueUtils.readLong(claims, "exp", 0));
         if (expires.plus(CLOCK_SKEW_MAX).isBefore(clock.instant())) {
-            throw SignedToken.invalid("it ended at " + expires + "; do the clocks of server and service differ?", null);
+            throw SignedToken.invalid(
+                    "it expired at " + expires + "; do the clocks of server and service differ?", null);
         }
         return new AuthRequest(
                 server(server, id),

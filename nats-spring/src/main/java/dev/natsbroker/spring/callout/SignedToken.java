@@ -29,7 +29,7 @@ final class SignedToken {
         String token = new String(text, StandardCharsets.US_ASCII);
         String[] parts = token.split("\\.", -1);
         if (parts.length != 3) {
-            throw invalid("it is no JWT", null);
+            throw invalid("it is not a JWT", null);
         }
         JsonValue header = json(parts[0]);
         if (!ALGORITHM.equalsIgnoreCase(JsonValueUtils.readString(header, "alg"))) {
@@ -44,14 +44,14 @@ final class SignedToken {
     }
 
     static InvalidMessageException invalid(String why, @Nullable Exception cause) {
-        return new InvalidMessageException("An authorization request is not answered: " + why, cause);
+        return new InvalidMessageException("Ignoring an invalid authorization request: " + why, cause);
     }
 
     private static JsonValue json(String part) {
         try {
             return JsonParser.parse(Base64.getUrlDecoder().decode(part));
         } catch (IllegalArgumentException | JsonParseException e) {
-            throw invalid("it is no JWT", e);
+            throw invalid("it is not a JWT", e);
         }
     }
 

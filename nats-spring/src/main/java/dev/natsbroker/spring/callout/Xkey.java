@@ -70,7 +70,7 @@ final class Xkey {
     private static byte[] decodePublic(String key) {
         byte[] raw = decode(key);
         if (raw.length != KEY + 1 || (raw[0] & 0xff) != CURVE_PREFIX) {
-            throw new IllegalArgumentException("It is no public curve key");
+            throw new IllegalArgumentException("It is not a public curve key");
         }
         return Arrays.copyOfRange(raw, 1, raw.length);
     }
@@ -80,7 +80,7 @@ final class Xkey {
         byte[] raw = Encoding.base32Decode(text.trim().toCharArray());
         int end = raw.length - 2;
         if (end < KEY || checksum(raw, end) != ((raw[end] & 0xff) | (raw[end + 1] & 0xff) << 8)) {
-            throw new IllegalArgumentException("It is no key, or has a wrong character");
+            throw new IllegalArgumentException("It is not a key, or has an invalid character");
         }
         return Arrays.copyOf(raw, end);
     }
@@ -130,7 +130,7 @@ final class Xkey {
      */
     byte[] open(byte[] sealed, String sender) throws GeneralSecurityException {
         if (sealed.length < HEADER || !Arrays.equals(VERSION, Arrays.copyOf(sealed, VERSION.length))) {
-            throw new GeneralSecurityException("It is not encrypted in a known way");
+            throw new GeneralSecurityException("It has an unknown encryption format");
         }
         XSalsa20Engine cipher =
                 cipher(decodePublic(sender), Arrays.copyOfRange(sealed, VERSION.length, VERSION.length + NONCE));
@@ -159,7 +159,7 @@ final class Xkey {
     private XSalsa20Engine cipher(byte[] other, byte[] nonce) {
         byte[] shared = new byte[KEY];
         if (!X25519.calculateAgreement(secret, 0, other, 0, shared, 0)) {
-            throw new IllegalArgumentException("It is a public key that makes no secret");
+            throw new IllegalArgumentException("It is a public key that yields no shared secret");
         }
         XSalsa20Engine cipher = new XSalsa20Engine();
         cipher.init(true, new ParametersWithIV(new KeyParameter(hash(shared)), nonce));

@@ -176,7 +176,7 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
         Assert.isTrue(
                 sendTo.isEmpty(),
                 () -> "Listener '" + getId()
-                        + "' takes batches and has @SendTo: what a batch returns belongs to no message");
+                        + "' takes batches and has @SendTo: the result of a batch cannot be attributed to one message");
         ListenerMethod called = listenerMethod(defaults, Ack.class, List.class);
         return new JetStreamBatchMethodHandler(
                 getId(),

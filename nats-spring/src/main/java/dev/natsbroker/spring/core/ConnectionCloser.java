@@ -68,7 +68,7 @@ final class ConnectionCloser {
 
     private void warnNotDrained() {
         log.warn(
-                "NATS connection '{}' is closed although messages are still on their way: draining took more than {} ms",
+                "NATS connection '{}' is closed although messages are still in flight: draining took more than {} ms",
                 name,
                 drainTimeout.toMillis());
     }

@@ -103,7 +103,7 @@ final class ConnectionErrors implements ErrorListener {
             application.messageDiscarded(connection, message);
         } else {
             log.warn(
-                    "NATS connection '{}': message to '{}' was thrown away: the queue of outgoing messages is full",
+                    "NATS connection '{}': message to '{}' was discarded: the outgoing queue is full",
                     name,
                     message.getSubject());
         }
@@ -152,7 +152,7 @@ final class ConnectionErrors implements ErrorListener {
 
     private void logStatus(JetStreamSubscription subscription, Status status) {
         log.warn(
-                "NATS connection '{}': a request for messages to consumer '{}' of stream '{}' was answered with {}",
+                "NATS connection '{}': a pull request to consumer '{}' of stream '{}' was answered with {}",
                 name,
                 subscription.getConsumerName(),
                 subscription.getStreamName(),

@@ -95,10 +95,10 @@ final class Connector {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (Error e) {
-            log.error("NATS connection '{}' cannot be made", name, e);
+            log.error("NATS connection '{}' cannot be established", name, e);
             attempted.countDown();
             connected.completeExceptionally(
-                    new NatsConnectionException("NATS connection '" + name + "' cannot be made: " + e, e));
+                    new NatsConnectionException("NATS connection '" + name + "' cannot be established: " + e, e));
         }
     }
 
@@ -127,7 +127,8 @@ final class Connector {
             throw e;
         } catch (RuntimeException e) {
             throw new NatsConnectionException(
-                    "NATS connection '" + name + "' cannot be made: " + (e.getMessage() == null ? e : e.getMessage()),
+                    "NATS connection '" + name + "' cannot be established: "
+                            + (e.getMessage() == null ? e : e.getMessage()),
                     e);
         }
     }

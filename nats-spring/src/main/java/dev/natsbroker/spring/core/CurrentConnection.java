@@ -149,7 +149,7 @@ final class CurrentConnection {
                 log.error("NATS connection '{}' is closed: all attempts to reconnect have failed", name);
                 return;
             }
-            log.error("NATS connection '{}' was given up by the client library; making another", name);
+            log.error("NATS connection '{}' was closed by the client library; creating a new one", name);
             prepare().startInBackground();
         } finally {
             lock.unlock();

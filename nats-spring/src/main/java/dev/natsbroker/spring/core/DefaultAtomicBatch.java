@@ -57,7 +57,7 @@ final class DefaultAtomicBatch implements AtomicBatch, DefaultStreamMessageSpec.
     public PublishAck commit() {
         if (committed || messages.isEmpty()) {
             throw new IllegalStateException(
-                    committed ? "The batch was committed before" : "The batch has no messages: add one or more");
+                    committed ? "The batch is already committed" : "The batch has no messages: add one or more");
         }
         committed = true;
         List<OutboundMessage> all =
@@ -92,7 +92,7 @@ final class DefaultAtomicBatch implements AtomicBatch, DefaultStreamMessageSpec.
             StreamPublisher.ackOf(answer, subject);
             throw new JetStreamException(
                     "Batch to '" + subject + "' was not begun: the server has stored its first message as one of"
-                            + " its own, so it is older than 2.12 and takes no batches",
+                            + " its own, so it is older than 2.12 and does not support batches",
                     0,
                     null);
         }

@@ -105,7 +105,7 @@ public final class DefaultNatsConnectionFactory
             if (e.getCause() instanceof NatsConnectionException failure) {
                 throw new NatsConnectionException(String.valueOf(failure.getMessage()), failure.getCause());
             }
-            throw new NatsConnectionException("NATS connection '" + name + "' cannot be made", e.getCause());
+            throw new NatsConnectionException("NATS connection '" + name + "' cannot be established", e.getCause());
         } catch (TimeoutException e) {
             throw notInTime();
         } catch (InterruptedException e) {
@@ -120,7 +120,7 @@ public final class DefaultNatsConnectionFactory
         Duration waited = settings.waitTimeout();
         return reason == null
                 ? new NatsConnectionException(
-                        "NATS connection '" + name + "' was not there within " + waited.toMillis() + " ms", null)
+                        "NATS connection '" + name + "' was not established within " + waited.toMillis() + " ms", null)
                 : new NatsConnectionException(
                         reason.getMessage() + " (waited " + waited.toMillis() + " ms)", reason.getCause());
     }

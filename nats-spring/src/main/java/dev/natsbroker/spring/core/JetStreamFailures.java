@@ -32,7 +32,7 @@ public final class JetStreamFailures {
                     what + " failed: JetStream is not enabled for this account; enable it there", code, e);
         }
         return new JetStreamException(
-                what + " was refused: " + e.getErrorDescription() + " (err_code " + code + ")", code, e);
+                what + " was rejected: " + e.getErrorDescription() + " (err_code " + code + ")", code, e);
     }
 
     /** Creates the exception for a request without a response; {@code what} starts its message. */
@@ -41,7 +41,7 @@ public final class JetStreamFailures {
             return notEnabled(what, e);
         }
         return new NatsConnectionException(
-                what + " got no answer: " + e.getMessage() + "; the connection is " + connection.getStatus(), e);
+                what + " got no response: " + e.getMessage() + "; the connection is " + connection.getStatus(), e);
     }
 
     /** Whether the same request may succeed later: there was no connection, no response or no leader, or the stream was overloaded or full. */

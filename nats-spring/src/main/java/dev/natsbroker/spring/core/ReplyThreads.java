@@ -85,7 +85,7 @@ public final class ReplyThreads implements Executor {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
-            log.error("What follows on a reply has failed", e);
+            log.error("A reply callback failed", e);
         }
     }
 

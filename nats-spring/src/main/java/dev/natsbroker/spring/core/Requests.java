@@ -105,7 +105,7 @@ final class Requests {
         if (cause instanceof TimeoutException || isTimeout(cause)) {
             return new NatsTimeoutException(
                     "Request to '" + subject + "' had no reply within " + timeout.toMillis()
-                            + " ms: whether it was handled is not known",
+                            + " ms: it may or may not have been processed",
                     cause);
         }
         return new NatsConnectionException(
@@ -127,7 +127,7 @@ final class Requests {
 
     private static NoRespondersException noResponders(String subject, @Nullable Throwable cause) {
         return new NoRespondersException(
-                "Request to '" + subject + "' reached nobody: no subscription matches the subject", cause);
+                "Request to '" + subject + "' has no responders: no subscription matches the subject", cause);
     }
 
     /**

@@ -139,8 +139,8 @@ final class StreamPublisher {
             throw JetStreamFailures.refused("Message to '" + subject + "'", e);
         } catch (IOException e) {
             throw new JetStreamException(
-                    "Message to '" + subject + "' was answered, but not by a stream; somebody else is subscribed to the"
-                            + " subject",
+                    "Message to '" + subject
+                            + "' was answered, but not by a stream; another client is subscribed to the" + " subject",
                     0,
                     e);
         }

@@ -45,7 +45,7 @@ public final class NatsExchangeProxyFactory {
      * @throws IllegalArgumentException if the type is not an interface, or one of its methods is invalid
      */
     public <T> T createClient(Class<T> type) {
-        Assert.isTrue(type.isInterface(), () -> type.getName() + " is no interface");
+        Assert.isTrue(type.isInterface(), () -> type.getName() + " is not an interface");
         NatsExchange common = AnnotatedElementUtils.findMergedAnnotation(type, NatsExchange.class);
         NatsOperations sender = operations.apply(common == null ? "" : resolve(common.connection()));
         Map<Method, NatsExchange> annotated = MethodIntrospector.selectMethods(

@@ -311,7 +311,7 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
         try {
             stopReceiving();
         } catch (RuntimeException e) {
-            log.warn("Listener '{}' did not end well on its closed connection", id, e);
+            log.warn("Listener '{}' failed to stop cleanly on its closed connection", id, e);
         }
     }
 

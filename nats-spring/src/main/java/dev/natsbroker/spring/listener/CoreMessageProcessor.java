@@ -114,7 +114,7 @@ final class CoreMessageProcessor {
                 replies.sendError(work.connection, work.message.getNativeMessage(), failure);
             }
         } catch (Exception e) {
-            log.error("Listener '{}' could not tell its caller of the failure: {}", container.getId(), failure, e);
+            log.error("Listener '{}' could not send the error reply: {}", container.getId(), failure, e);
         } finally {
             counters.countFailed();
             work.processing.stop(failure);

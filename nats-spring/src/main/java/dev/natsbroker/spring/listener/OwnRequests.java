@@ -31,7 +31,7 @@ final class OwnRequests {
         try {
             action.run();
         } catch (RuntimeException e) {
-            log.error("Listener '{}' could not do what its own handler asked for", id, e);
+            log.error("Listener '{}' failed to perform a lifecycle operation that its handler requested", id, e);
         }
     }
 }

@@ -34,7 +34,9 @@ final class Replies {
     void send(Connection connection, Message message, SubjectPattern pattern, Object value) {
         String replyTo = message.getReplyTo();
         if (replyTo == null && sendTo.isEmpty()) {
-            log.debug("Nobody asked for the value returned for a message on '{}'", message.getSubject());
+            log.debug(
+                    "Discarding the value returned for a message on '{}': no reply subject and no @SendTo",
+                    message.getSubject());
             return;
         }
         OutboundMessage reply = OutboundMessage.of(value, null, converters);

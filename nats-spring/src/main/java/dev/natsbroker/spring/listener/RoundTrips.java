@@ -54,7 +54,7 @@ public final class RoundTrips {
         Lock turn = LOCKS.computeIfAbsent(connection, ignored -> new ReentrantLock());
         if (!turn.tryLock(limit.toNanos(), TimeUnit.NANOSECONDS)) {
             throw new TimeoutException(
-                    "Others wait for the server's answer for longer than " + limit.toMillis() + " ms");
+                    "Other flushes have been waiting for the server for longer than " + limit.toMillis() + " ms");
         }
         return turn;
     }

@@ -73,7 +73,7 @@ final class LockKey {
         try {
             registry.delete(name, entry.revision());
         } catch (RevisionMismatchException e) {
-            log.debug("Lock '{}' ran out while it was removed", name, e);
+            log.debug("Lock '{}' expired while it was being removed", name, e);
         }
         return true;
     }
@@ -125,7 +125,7 @@ final class LockKey {
                 return false;
             }
             boolean told = freed.tryAcquire(Math.min(left, pause), TimeUnit.NANOSECONDS);
-            log.debug("Trying lock '{}' again, told that it is free: {}", name, told);
+            log.debug("Trying lock '{}' again, notified that it is free: {}", name, told);
         }
     }
 }

@@ -114,6 +114,9 @@ final class StoreWatch extends ResumingWatch implements ObjectWatch {
 
     @Override
     protected void onInterruption(NatsException reason) {
-        log.warn("The watch of object store '{}' is interrupted and tries to go on: {}", bucket, reason.getMessage());
+        log.warn(
+                "The watch of object store '{}' was interrupted and is trying to resume: {}",
+                bucket,
+                reason.getMessage());
     }
 }

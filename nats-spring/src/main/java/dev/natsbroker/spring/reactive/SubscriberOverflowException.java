@@ -9,7 +9,8 @@ public class SubscriberOverflowException extends NatsException {
     /** Creates an exception with the subscription's source and buffer size. */
     public SubscriberOverflowException(String source, int buffer, Throwable cause) {
         super(
-                "The subscriber of " + source + " was too slow: " + buffer + " messages wait for it and the next came."
+                "The subscriber of " + source + " was too slow: " + buffer
+                        + " messages were buffered when the next one arrived."
                         + " Messages from now on are missed; request more at a time, work in parallel, allow a larger"
                         + " buffer, or use a JetStream consumer, which waits",
                 cause);

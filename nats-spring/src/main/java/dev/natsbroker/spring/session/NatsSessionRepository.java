@@ -205,7 +205,7 @@ public final class NatsSessionRepository implements SessionRepository<NatsSessio
             content.setSessionIdGenerator(UuidSessionIdGenerator.getInstance()); // is not serialized
             return content;
         } catch (IOException | RuntimeException e) {
-            log.warn("A session of bucket '{}' cannot be read, and counts as gone", bucket.getName(), e);
+            log.warn("A session of bucket '{}' cannot be read, and is treated as missing", bucket.getName(), e);
             return null;
         }
     }

@@ -14,7 +14,7 @@ public class PayloadTooLargeException extends NatsException {
      * exception message.
      */
     public PayloadTooLargeException(String what, long size, long limit) {
-        super(what + " has " + size + " bytes and the server takes at most " + limit
+        super(what + " has " + size + " bytes and the server accepts at most " + limit
                 + " per message; send less, put it into an object store, or raise the server's max_payload");
         this.size = size;
         this.limit = limit;

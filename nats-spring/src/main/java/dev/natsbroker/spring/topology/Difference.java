@@ -18,6 +18,6 @@ public record Difference(String field, String existing, String wanted) implement
 
     @Override
     public String toString() {
-        return field + " is " + existing + ", wanted is " + wanted;
+        return field + " is " + existing + ", expected " + wanted;
     }
 }

@@ -173,7 +173,7 @@ public abstract class Provisioning<D, I> {
     }
 
     private String misfit(String name, List<Difference> differences) {
-        return sentence(name) + " is not as wanted: " + Difference.describe(differences);
+        return sentence(name) + " differs from the desired configuration: " + Difference.describe(differences);
     }
 
     /** Capitalizes the name for the start of a sentence. */

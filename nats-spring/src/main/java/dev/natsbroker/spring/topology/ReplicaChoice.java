@@ -100,7 +100,7 @@ record ReplicaChoice(boolean mayBeClustered, int knownServers, Duration pause) {
         }
         T created = creation.with(1);
         log.warn(
-                "Stream '{}' has 1 replica and is unavailable while its server is: {} were refused with \"{}\" (err_code {});"
+                "Stream '{}' has 1 replica and is unavailable while its server is: {} were rejected with \"{}\" (err_code {});"
                         + " raise them when that is possible (nats stream edit {} --replicas {})",
                 stream,
                 REPLICAS,

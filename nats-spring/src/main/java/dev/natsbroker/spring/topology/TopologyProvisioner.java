@@ -86,7 +86,7 @@ public final class TopologyProvisioner implements SmartLifecycle {
             provisionUntil(deadline, connected.get(wait.toNanos(), TimeUnit.NANOSECONDS));
         } catch (TimeoutException e) {
             log.warn(
-                    "Declared streams and consumers are looked after in the background: after {} ms {}",
+                    "Declared streams and consumers are provisioned in the background: after {} ms {}",
                     wait.toMillis(),
                     e.getMessage() == null
                             ? "there is no connection '" + connectionFactory.getName() + "'"
@@ -142,9 +142,9 @@ public final class TopologyProvisioner implements SmartLifecycle {
                 isDone = isDone(connectionFactory.whenConnected().get());
             }
         } catch (InterruptedException e) {
-            log.debug("Stopped before the declared streams and consumers were there");
+            log.debug("Stopped before the declared streams and consumers were provisioned");
         } catch (ExecutionException e) {
-            log.error("Declared streams and consumers are not looked after: there will be no connection", e.getCause());
+            log.error("Declared streams and consumers are not provisioned: there will be no connection", e.getCause());
         }
     }
 
@@ -166,7 +166,7 @@ public final class TopologyProvisioner implements SmartLifecycle {
         if (!reason.equals(lastFailure)) {
             lastFailure = reason;
             log.error(
-                    "Declared streams and consumers are not as they should be: {}; trying again every {} ms",
+                    "Declared streams and consumers could not be provisioned: {}; trying again every {} ms",
                     failure.getMessage(),
                     pause.toMillis(),
                     failure);

@@ -11,7 +11,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /**
  * Publishes when the current Spring transaction has committed, in the order of the calls, and not at all if it rolls back. A rollback to a
- * savepoint, as of a {@code NESTED} transaction, discards the messages published since the savepoint. Without a transaction it publishes
+ * savepoint, as in a {@code NESTED} transaction, discards the messages published since the savepoint. Without a transaction it publishes
  * immediately.
  *
  * <p>Payloads are converted when {@code publish} is called: a conversion failure still fails the transaction, and later changes to the object

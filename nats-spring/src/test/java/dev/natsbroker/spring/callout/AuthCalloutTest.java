@@ -161,7 +161,7 @@ class AuthCalloutTest {
         assertThat(nats.answerTo(how, "secret")).isEqualTo("-ERR 'Authorization Violation'");
 
         assertThat(log.lines())
-                .anyMatch(line -> line.contains("is turned away"))
+                .anyMatch(line -> line.contains("is rejected"))
                 .noneMatch(line -> line.contains("secret"));
     }
 
@@ -250,7 +250,7 @@ class AuthCalloutTest {
     @Test
     void shouldSayWhatIsWrongWithAService() {
         assertThatThrownBy(() -> nats.run(NoDecision.class)).hasMessageContaining("must return");
-        assertThatThrownBy(() -> nats.run(TwoDecide.class)).hasMessageContaining("already decides who may connect");
+        assertThatThrownBy(() -> nats.run(TwoDecide.class)).hasMessageContaining("is already the auth callout");
         assertThatThrownBy(() -> nats.run(Directory.class, SecondIssuer.class))
                 .hasMessageContaining("nats.auth-callout.issuer-seed");
         assertThatThrownBy(() -> CalloutIssuer.ofSeed("SUsecret"))
@@ -308,7 +308,7 @@ class AuthCalloutTest {
         }
         assertThat(directory.requests).isEmpty();
         assertThat(log.lines())
-                .filteredOn(line -> line.contains("is not answered"))
+                .filteredOn(line -> line.contains("invalid authorization request"))
                 .hasSize(forged.length);
     }
 }

@@ -351,7 +351,7 @@ class DefaultNatsConnectionFactoryTest {
         // when, then
         assertThatThrownBy(factory::start)
                 .isInstanceOf(NatsConnectionException.class)
-                .hasMessage("NATS connection 'default' cannot be made: no credentials")
+                .hasMessage("NATS connection 'default' cannot be established: no credentials")
                 .hasCause(reason);
     }
 

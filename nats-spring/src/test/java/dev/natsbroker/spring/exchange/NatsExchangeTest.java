@@ -240,7 +240,7 @@ class NatsExchangeTest {
         assertRefused(WrongVariables.class, "has @DestinationVariable arguments [c], but subject 'a.{b}'");
         assertRefused(TwoPayloads.class, "several arguments for the payload");
         assertRefused(Wildcards.class, "it has wildcards");
-        assertRefused(Order.class, "is no interface");
+        assertRefused(Order.class, "is not an interface");
     }
 
     private static void assertRefused(Class<?> type, String message) {

@@ -63,7 +63,7 @@ final class ClaimText {
                     || !TOKEN.matcher(value.toString()).matches()) {
                 throw new UnusableClaimException(
                         "claim '" + name
-                                + "' of the token cannot be a part of a subject or an account: it is no text without blanks, dots, * and >");
+                                + "' of the token cannot be a part of a subject or an account: it must be a string without spaces, dots, * and >");
             }
             placeholder.appendReplacement(filled, Matcher.quoteReplacement(value.toString()));
         }

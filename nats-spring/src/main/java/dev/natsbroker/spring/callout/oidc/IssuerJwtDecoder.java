@@ -119,7 +119,7 @@ public final class IssuerJwtDecoder implements JwtDecoder {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
             throw new JwtException(String.valueOf(cause.getMessage()), cause);
         } catch (TimeoutException e) {
-            throw new JwtException(issuer + " has not answered within " + timeout.toMillis() + " ms", e);
+            throw new JwtException(issuer + " did not respond within " + timeout.toMillis() + " ms", e);
         }
     }
 
@@ -130,7 +130,7 @@ public final class IssuerJwtDecoder implements JwtDecoder {
             throw new IOException("It says that it is " + configuration.get("issuer") + ", not " + issuer);
         }
         if (!(configuration.get("jwks_uri") instanceof String keys)) {
-            throw new IOException("It does not say where its keys are (jwks_uri)");
+            throw new IOException("Its metadata has no jwks_uri");
         }
         return URI.create(keys);
     }
@@ -178,9 +178,9 @@ public final class IssuerJwtDecoder implements JwtDecoder {
             return bodyOf(response);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException(url + " has not answered in time", e);
+            throw new IOException(url + " did not respond in time", e);
         } catch (IOException e) {
-            throw new IOException(url + " does not answer: " + e, e);
+            throw new IOException(url + " is unreachable: " + e, e);
         }
     }
 }

@@ -56,7 +56,7 @@ public final class OidcAuthCallout {
         } catch (JwtValidationException e) {
             return AuthDecision.refuse(reasons(e));
         } catch (BadJwtException e) {
-            return AuthDecision.refuse("what the client has sent is no access token of the issuer");
+            return AuthDecision.refuse("the client's credential is not an access token of the issuer");
         } catch (JwtException e) {
             return refuseWithoutKeys(e);
         }
@@ -76,15 +76,16 @@ public final class OidcAuthCallout {
         return refused.getErrors().stream()
                 .map(OAuth2Error::getDescription)
                 .distinct()
-                .collect(Collectors.joining("; ", "the access token does not hold: ", ""));
+                .collect(Collectors.joining("; ", "the access token is invalid: ", ""));
     }
 
     private AuthDecision refuseWithoutKeys(JwtException failure) {
         if (NestedExceptionUtils.getMostSpecificCause(failure) instanceof RateLimitReachedException) {
-            return AuthDecision.refuse("the issuer has no key for the access token, or cannot be asked at the moment");
+            return AuthDecision.refuse(
+                    "the issuer has no key for the access token, or cannot be queried at the moment");
         }
         reportIssuer(failure);
-        return AuthDecision.refuse("the issuer of access tokens cannot be asked for its keys");
+        return AuthDecision.refuse("the issuer of access tokens cannot be queried for its keys");
     }
 
     /** Logs only the start and the end of an issuer outage, since many clients may be rejected during it. */
@@ -97,7 +98,7 @@ public final class OidcAuthCallout {
             log.info("Access tokens can be checked again");
         } else {
             log.warn(
-                    "Access tokens cannot be checked, so clients that send one are refused: {}",
+                    "Access tokens cannot be checked, so clients that send one are rejected: {}",
                     Secrets.hideIn(failure.getMessage()));
         }
     }

@@ -77,11 +77,11 @@ final class ConfirmedPublisher {
             throw new NatsException("Message to '" + subject + "' cannot be sent: " + e.getMessage(), e);
         } catch (TimeoutException | IllegalStateException e) {
             throw new NatsConnectionException(
-                    "Message to '" + subject + "' was not taken by the server within " + timeout, e);
+                    "Message to '" + subject + "' was not confirmed by the server within " + timeout, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new NatsConnectionException(
-                    "Interrupted before the message to '" + subject + "' was taken by the server", e);
+                    "Interrupted before the message to '" + subject + "' was confirmed by the server", e);
         }
     }
 
@@ -129,7 +129,7 @@ final class ConfirmedPublisher {
                     && answer.getStatus().isNoResponders();
             if (refused || connection.getOptions().isNoNoResponders()) {
                 throw new NoRespondersException(
-                        "Nobody is known to take messages on '" + subject
+                        "There is no receiver for messages on '" + subject
                                 + "': no stream and no subscriber; add a stream for it",
                         null);
             }

@@ -54,7 +54,7 @@ public record ConsumerSettings(
         }
         if (mode != DeliveryMode.ORDERED && (consumer == null || consumer.isBlank())) {
             throw new IllegalArgumentException("A listener on stream '" + stream + "' with mode " + mode
-                    + " needs the durable name of its consumer; only mode ORDERED goes without");
+                    + " needs the durable name of its consumer; only mode ORDERED needs none");
         }
         requireName("stream", stream);
         if (consumer != null) {

@@ -51,7 +51,10 @@ public final class DeadLetterPublisher {
         String subject = letter.subject(template);
         boolean stored = publishWithin(Long.MAX_VALUE, connection, subject, letter);
         if (!stored) {
-            log.warn("Dead letter for {} is not stored: only subscribers take '{}', no stream does", letter, subject);
+            log.warn(
+                    "Dead letter for {} is not stored: '{}' has subscribers, but no stream captures it",
+                    letter,
+                    subject);
         }
     }
 

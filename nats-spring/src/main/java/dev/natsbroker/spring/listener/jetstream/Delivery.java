@@ -177,7 +177,7 @@ final class Delivery implements Ack {
             nak();
         } catch (RuntimeException e) {
             // no connection; the message is redelivered after the ack wait instead
-            log.debug("{} could not be given back", this, e);
+            log.debug("{} could not be returned to the server", this, e);
         }
     }
 

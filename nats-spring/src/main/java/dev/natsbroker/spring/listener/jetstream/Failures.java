@@ -118,17 +118,13 @@ final class Failures {
                 giveUp(delivery, failure);
             }
         } catch (RuntimeException e) {
-            log.warn(
-                    "Listener '{}' could not tell the server about {}; it is delivered again after its ack wait",
-                    listener,
-                    delivery,
-                    e);
+            log.warn("Listener '{}' could not settle {}; it is redelivered after its ack wait", listener, delivery, e);
         }
     }
 
     private void retry(Delivery delivery, Throwable failure, Duration delay) {
         log.warn(
-                "Listener '{}' failed on {} (delivery {}), which comes again after {}: {}",
+                "Listener '{}' failed on {} (delivery {}), which is redelivered after {}: {}",
                 listener,
                 delivery,
                 delivery.deliveries(),
@@ -150,7 +146,7 @@ final class Failures {
         }
         if (deadLetters == null) {
             log.error(
-                    "Listener '{}' gives up on {} after delivery {}; there is no dead letter subject, so it ends here",
+                    "Listener '{}' gives up on {} after delivery {}; there is no dead letter subject, so it is not redelivered",
                     listener,
                     delivery,
                     delivery.deliveries(),
@@ -166,11 +162,7 @@ final class Failures {
         }
         counters.deadLettered.increment();
         log.error(
-                "Listener '{}' made a dead letter of {} after delivery {}",
-                listener,
-                delivery,
-                delivery.deliveries(),
-                failure);
+                "Listener '{}' dead-lettered {} after delivery {}", listener, delivery, delivery.deliveries(), failure);
         end(delivery, "dead letter: " + failure);
     }
 
@@ -192,7 +184,7 @@ final class Failures {
     private void keep(Delivery delivery, Throwable failure, NatsException reason) {
         if (!acknowledged) {
             log.error(
-                    "Listener '{}' failed on {}, which ends here: its dead letter could not be published: {}",
+                    "Listener '{}' failed on {}, which is not redelivered: its dead letter could not be published: {}",
                     listener,
                     delivery,
                     reason.getMessage(),

@@ -127,7 +127,7 @@ final class Handling implements Worker.WorkerListener {
             lastSequence.set(OrderedSource.after(first.message().metaData().streamSequence() - 1));
         }
         log.warn(
-                "Listener '{}' was stopped before it could handle {} messages, which cannot be given back: "
+                "Listener '{}' was stopped before it could handle {} messages, which cannot be returned to the server: "
                         + "from {} to {}",
                 settings.id(),
                 lost.size(),
@@ -234,7 +234,8 @@ final class Handling implements Worker.WorkerListener {
         workers.forEach(worker -> queue.add(end));
         try {
             if (!ended.await(limit.toNanos(), TimeUnit.NANOSECONDS)) {
-                log.warn("Handlers of listener '{}' did not end within {} and are interrupted", settings.id(), limit);
+                log.warn(
+                        "Handlers of listener '{}' did not finish within {} and are interrupted", settings.id(), limit);
                 leaveNothing();
                 interrupt();
             }
@@ -260,7 +261,7 @@ final class Handling implements Worker.WorkerListener {
         workers.forEach(Worker::interrupt);
         if (!ended.await(AFTER_INTERRUPT.toNanos(), TimeUnit.NANOSECONDS)) {
             log.error(
-                    "Handlers of listener '{}' go on although interrupted; what they hold comes again after its ack wait",
+                    "Handlers of listener '{}' ignored the interrupt; their messages are redelivered after the ack wait",
                     settings.id());
         }
     }

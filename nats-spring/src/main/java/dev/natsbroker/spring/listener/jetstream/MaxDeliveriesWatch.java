@@ -78,7 +78,7 @@ final class MaxDeliveriesWatch {
         long sequence = JsonValueUtils.readLong(fields, "stream_seq", 0);
         long deliveries = JsonValueUtils.readLong(fields, "deliveries", 0);
         while (!isDone(sequence, deliveries) && !closed.await(retryInterval.toMillis(), TimeUnit.MILLISECONDS)) {
-            log.debug("Again: dead letter for message {} of stream '{}'", sequence, stream);
+            log.debug("Retrying the dead letter for message {} of stream '{}'", sequence, stream);
         }
     }
 
@@ -94,7 +94,7 @@ final class MaxDeliveriesWatch {
             deadLetters.publish(connection, letter);
             counters.deadLettered.increment();
             log.error(
-                    "The server gave up on {} after {} deliveries to '{}'; made a dead letter of it",
+                    "The server gave up on {} after {} deliveries to '{}'; it was dead-lettered",
                     letter,
                     deliveries,
                     consumer);
@@ -102,7 +102,7 @@ final class MaxDeliveriesWatch {
             return true;
         } catch (JetStreamApiException e) {
             if (e.getApiErrorCode() == NO_MESSAGE) {
-                log.info("Message {} of stream '{}' is gone; no dead letter can be made of it", sequence, stream);
+                log.info("Message {} of stream '{}' is gone; it cannot be dead-lettered", sequence, stream);
                 return true;
             }
             return failed(sequence, e);

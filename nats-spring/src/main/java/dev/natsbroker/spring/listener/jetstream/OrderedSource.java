@@ -168,7 +168,7 @@ final class OrderedSource implements MessageSource {
 
     @Override
     public void reconnected() {
-        sink.lost("the connection was away");
+        sink.lost("the connection was lost");
     }
 
     /** Forwards messages up to the first gap. Called by one thread at a time. */

@@ -102,7 +102,7 @@ final class PullSource implements MessageSource {
         switch (status.getCode()) {
             case 404, 408 -> pullIfRoom();
             case 409 -> onConflict(String.valueOf(status.getMessage()));
-            case 503 -> lost("no server answers for it");
+            case 503 -> lost("its pull request has no responders");
             default -> lost("the server answered " + status.getCode() + " " + status.getMessage());
         }
     }

@@ -67,12 +67,12 @@ final class PushSource implements MessageSource {
     public void tick(long nowNanos) {
         if (nowNanos - heardNanos > quietNanos && connection.getStatus() == Connection.Status.CONNECTED) {
             heardNanos = nowNanos;
-            sink.lost("it is quiet");
+            sink.lost("it is idle");
         }
     }
 
     @Override
     public void reconnected() {
-        sink.lost("the connection was away");
+        sink.lost("the connection was lost");
     }
 }

@@ -33,7 +33,7 @@ final class ResultPublisher {
 
     void publish(Message source, @Nullable SubjectPattern pattern, Object value) {
         if (targets.isEmpty()) {
-            log.debug("The value returned for a message on '{}' goes nowhere: no @SendTo", source.getSubject());
+            log.debug("The value returned for a message on '{}' is discarded: no @SendTo", source.getSubject());
             return;
         }
         OutboundMessage result = OutboundMessage.of(value, null, converters);

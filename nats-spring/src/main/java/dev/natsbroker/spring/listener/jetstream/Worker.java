@@ -238,7 +238,7 @@ final class Worker implements Runnable {
             delivery.ack();
         } catch (RuntimeException e) {
             log.warn(
-                    "Listener '{}' handled {}, but could not acknowledge it: it comes again",
+                    "Listener '{}' handled {}, but could not acknowledge it: it will be redelivered",
                     settings.id(),
                     delivery,
                     e);
@@ -279,7 +279,7 @@ final class Worker implements Runnable {
         if (listener.isStopping() && delivery.canGoBack()) {
             // interrupted code rarely throws an InterruptedException, and an interrupt is not the message's fault
             log.info(
-                    "Listener '{}' was interrupted at {}, which goes back: {}",
+                    "Listener '{}' was interrupted at {}, which is returned to the server: {}",
                     settings.id(),
                     delivery,
                     failure.toString());

@@ -143,7 +143,7 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
     private void awaitHandler(Duration limit) {
         try {
             if (!gate.tryLock(limit.toNanos(), TimeUnit.NANOSECONDS)) {
-                log.warn("The handler of listener '{}' did not end within {} and is interrupted", getId(), limit);
+                log.warn("The handler of listener '{}' did not finish within {} and is interrupted", getId(), limit);
                 invoker.interruptAll();
                 return;
             }

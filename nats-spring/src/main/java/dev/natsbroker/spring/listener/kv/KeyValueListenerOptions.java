@@ -39,7 +39,7 @@ public record KeyValueListenerOptions(
         }
         if (watch.contains(KeyValueWatchOption.UPDATES_ONLY) && watch.contains(KeyValueWatchOption.INCLUDE_HISTORY)) {
             throw new IllegalArgumentException("A listener on bucket '" + bucket
-                    + "' wants only updates and also the history: choose one of updatesOnly and history");
+                    + "' requests both updates only and the history: choose one of updatesOnly and history");
         }
     }
 }

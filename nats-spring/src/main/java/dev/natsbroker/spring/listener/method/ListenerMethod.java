@@ -65,7 +65,7 @@ public final class ListenerMethod extends InvocableHandlerMethod {
         }
         throw new IllegalStateException("Argument " + parameter.getParameterIndex() + " ("
                 + parameter.getParameterType().getName() + ") of " + getShortLogMessage()
-                + " cannot be had from a message; see @Payload, @Header, @Headers, @DestinationVariable");
+                + " cannot be resolved from a message; see @Payload, @Header, @Headers, @DestinationVariable");
     }
 
     /** Whether the method returns a value, synchronously or asynchronously. */
@@ -176,7 +176,7 @@ public final class ListenerMethod extends InvocableHandlerMethod {
 
     private String describe(MethodParameter parameter, Message<?> message) {
         return "Argument " + parameter.getParameterIndex() + " of " + getShortLogMessage()
-                + " cannot be had from the message on " + subjectOf(message);
+                + " cannot be resolved from the message on " + subjectOf(message);
     }
 
     private static @Nullable Object providedArgument(MethodParameter parameter, @Nullable Object[] providedArgs) {

@@ -69,7 +69,7 @@ public final class SubjectPattern {
 
     private static void addVariable(String name, int position, Map<String, Integer> positions, String text) {
         require(!name.isEmpty(), text, "a placeholder needs a name");
-        require(positions.put(name, position) == null, text, "placeholder '" + name + "' is there twice");
+        require(positions.put(name, position) == null, text, "placeholder '" + name + "' occurs twice");
     }
 
     private static void require(boolean condition, String text, String reason) {

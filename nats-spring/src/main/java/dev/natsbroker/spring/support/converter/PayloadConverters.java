@@ -68,7 +68,7 @@ public final class PayloadConverters {
             }
         }
         throw noConverter(
-                "No converter makes " + type.getTypeName() + " of a payload with content type " + contentType);
+                "No converter reads " + type.getTypeName() + " from a payload with content type " + contentType);
     }
 
     /**

@@ -94,11 +94,11 @@ class OidcAuthCalloutTest {
     void shouldTurnAwayWhoHasNone() {
         assertThat(refusal(callout.decide(request(null, null)))).contains("no access token");
         assertThat(refusal(login("secret")))
-                .contains("no access token of the issuer")
+                .contains("not an access token of the issuer")
                 .doesNotContain("secret");
         assertThat(refusal(login(
                         new PlainJWT(new JWTClaimsSet.Builder().subject("7").build()).serialize())))
-                .contains("no access token of the issuer");
+                .contains("not an access token of the issuer");
         assertThat(refusal(login(issuer.token(Map.of("exp", new Date(0)))))).contains("expired");
         assertThat(refusal(login(issuer.token(Map.of("aud", "mail"))))).contains("aud");
         assertThat(refusal(login(issuer.token(Map.of("iss", "http://127.0.0.1")))))
@@ -145,14 +145,14 @@ class OidcAuthCalloutTest {
 
         // when
         for (int i = 0; i < 3; i++) {
-            assertThat(refusal(login(token))).contains("cannot be asked");
+            assertThat(refusal(login(token))).contains("cannot be queried");
         }
 
         // then
         assertThat(log.lines())
                 .singleElement()
                 .asString()
-                .contains("refused", issuer.url())
+                .contains("rejected", issuer.url())
                 .doesNotContain(token);
         issuer.start();
         assertThat(login(token)).isInstanceOf(AuthDecision.Refusal.class); // it is not asked again at once
@@ -168,7 +168,7 @@ class OidcAuthCalloutTest {
 
         AuthDecision decision = hasty.decide(request(null, issuer.token(Map.of())));
 
-        assertThat(refusal(decision)).contains("cannot be asked");
+        assertThat(refusal(decision)).contains("cannot be queried");
         assertThat(log.lines()).singleElement().asString().contains(issuer.url());
     }
 

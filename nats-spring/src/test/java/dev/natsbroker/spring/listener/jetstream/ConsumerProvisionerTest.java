@@ -109,7 +109,7 @@ class ConsumerProvisionerTest {
                                                 "[" + fixture.subject("b") + "]"),
                                         List.of("deliver_policy", "all", "new"),
                                         List.of("max_ack_pending", "10", "20")))
-                .hasMessageContaining("max_ack_pending is 10, wanted is 20")
+                .hasMessageContaining("max_ack_pending is 10, expected 20")
                 .hasMessageContaining("set the listener's provision to update");
     }
 
@@ -163,7 +163,7 @@ class ConsumerProvisionerTest {
                         .deliverPolicy(DeliverPolicy.New)
                         .provision(Provision.UPDATE)))
                 .isInstanceOf(TopologyException.class)
-                .hasMessageContaining("deliver_policy is all, wanted is new")
+                .hasMessageContaining("deliver_policy is all, expected new")
                 .hasMessageContaining("the server refused to update it")
                 .hasMessageContaining("delete it to have it created again");
     }
@@ -176,7 +176,7 @@ class ConsumerProvisionerTest {
         // then
         assertThatThrownBy(() -> provision(
                         consumerSettings().filterSubjects(fixture.subject("a")).mode(DeliveryMode.PUSH)))
-                .hasMessageContaining("mode is pull, wanted is push");
+                .hasMessageContaining("mode is pull, expected push");
     }
 
     @Test

@@ -263,7 +263,7 @@ class JetStreamListenerContainerTest {
         String stream = "of stream '" + fixture.stream() + "' on '" + fixture.subject("n") + "'";
         assertThat(log.lines())
                 .contains("Listener '" + container.getId() + "' was stopped before it could handle 4 messages, which"
-                        + " cannot be given back: from message 2 " + stream + " to message 5 " + stream);
+                        + " cannot be returned to the server: from message 2 " + stream + " to message 5 " + stream);
         assertThat(container.getJetStreamState().inFlight()).isZero();
     }
 
