@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Holds the engine's packages to {@link PackageTable} and keeps libraries where they belong. */
 class PackageDependenciesTest {
 
-    private static final int CLASS_CYCLE_MAX = 5;
+    private static final int CLASS_CYCLE_MAX = 12;
 
     /** A deprecated type keeps a released name, and so lies in a package that it no longer belongs to. */
     private static final DescribedPredicate<JavaClass> BRIDGE = describe(

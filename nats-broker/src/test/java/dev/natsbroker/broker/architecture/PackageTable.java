@@ -127,6 +127,7 @@ final class PackageTable {
                 "jetstream.engine.log",
                 "jetstream.stream.core",
                 "jetstream.store.file",
+                "jetstream.store.file.metadata",
                 "account");
         streamRow(
                 "jetstream.engine",
@@ -185,6 +186,7 @@ final class PackageTable {
         serviceRow(
                 "server.cluster",
                 "server.clients",
+                "connection",
                 "cluster",
                 "cluster.route",
                 "cluster.gateway",
