@@ -8,36 +8,35 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file layer: everything that the broker keeps goes through here, so that a test can put a simulated disk below it that loses
- * what was not synced, tears writes, fills up, flips bits and fails to sync.
+ * The file system abstraction. All persistent data of the broker goes through it, so that tests can substitute a simulated disk that loses
+ * unsynced data, tears writes, fills up, flips bits and fails to sync.
  *
- * <p>Thread-safe. What a method has done survives a loss of power only after {@link DiskFile#force} (content) and
- * {@link #syncDirectory} (names).
+ * <p>Thread-safe. A change survives a power loss only after {@link DiskFile#force} (content) and {@link #syncDirectory} (names).
  *
  * <p>For the sake of Windows, callers close a file before they replace or delete it, or rename a directory above it.
  */
 public interface Disk {
-    /** {@link #read} leaves out what no array can hold. */
+    /** The most that {@link #read} returns: the maximum size of an array. */
     int READ_BYTES_MAX = Integer.MAX_VALUE - 16;
 
-    /** Opens {@code path} for reading and writing, and makes an empty file if there is none. */
+    /** Opens {@code path} for reading and writing, creating an empty file if it does not exist. */
     DiskFile open(Path path) throws IOException;
 
     /**
-     * Opens the existing file {@code path} once more, for writing past the page cache: for what is not read again soon. Positions, lengths
-     * and the addresses of buffers must be multiples of {@code pageBytes} then. What is written so is durable after {@link DiskFile#force},
-     * like everything else.
+     * Opens the existing file {@code path} a second time for direct I/O, which bypasses the page cache: for data that is not read again soon.
+     * Positions, lengths and buffer addresses must be multiples of {@code pageBytes}. As always, writes are durable only after
+     * {@link DiskFile#force}.
      *
-     * @return null if the file system does not offer that
+     * @return null if the file system does not support direct I/O
      */
     default @Nullable DiskFile openUncached(Path path, int pageBytes) throws IOException {
         return null;
     }
 
-    /** Opens {@code path} for reading; fails if there is none. */
+    /** Opens {@code path} for reading; fails if it does not exist. */
     DiskFile openExisting(Path path) throws IOException;
 
-    /** All that a file holds; fails if there is none. */
+    /** Reads a whole file; fails if it does not exist. */
     default byte[] read(Path path) throws IOException {
         try (DiskFile file = openExisting(path)) {
             byte[] bytes = new byte[Math.toIntExact(Math.min(file.size(), READ_BYTES_MAX))];
@@ -46,7 +45,7 @@ public interface Disk {
         }
     }
 
-    /** Whether there is a file or directory. */
+    /** Whether a file or directory exists at {@code path}. */
     boolean exists(Path path);
 
     /** Whether it is a directory. */
@@ -55,34 +54,31 @@ public interface Disk {
     /** The names in {@code directory}, sorted; empty if there is no such directory. */
     List<Path> list(Path directory) throws IOException;
 
-    /** Makes a directory and those above it; fine if it is there. */
+    /** Creates a directory and its parents, unless they exist. */
     void createDirectories(Path directory) throws IOException;
 
     /** Renames atomically, replacing a file of the new name. */
     void move(Path from, Path to) throws IOException;
 
     /**
-     * Gives the file {@code existing} the further name {@code path}: a hard link. Both show the same bytes from then on.
+     * Creates {@code path} as a hard link to the file {@code existing}.
      *
-     * @return false if the file system does not offer that; nothing has changed then
+     * @return false if the file system does not support hard links; nothing has changed then
      */
     default boolean link(Path existing, Path path) throws IOException {
         return false;
     }
 
-    /** Deletes a file or an empty directory; fine if there is none. */
+    /** Deletes a file or an empty directory, if it exists. */
     void delete(Path path) throws IOException;
 
-    /** Makes the names in {@code directory} (made, renamed, deleted files) survive a loss of power. */
+    /** Makes the entries of {@code directory} (created, renamed and deleted files) durable. */
     void syncDirectory(Path directory) throws IOException;
 
-    /** Bytes that can still be written where {@code path} lies. */
+    /** The usable bytes on the file system of {@code path}. */
     long usableBytes(Path path) throws IOException;
 
-    /**
-     * Names this run of the operating system: as long as it is the same, what was written outlives the process without a force. Empty if nobody
-     * knows.
-     */
+    /** Identifies this boot of the operating system: while it is unchanged, written data outlives the process without an fsync. Empty if unknown. */
     default String bootId() {
         return "";
     }

@@ -4,11 +4,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * An open file with access by position. Reads and writes of different threads may run at the same time. A thread that is interrupted
- * meanwhile closes the file for all (the JDK does so): threads that use files must not be interrupted.
+ * An open file with positional access. Different threads may read and write concurrently. Interrupting a thread during I/O makes the JDK close
+ * the file for all threads, so threads that use files must not be interrupted.
  */
 public interface DiskFile extends AutoCloseable {
-    /** Reads into {@code target} from {@code position} on; returns how many bytes, less than asked for only at the end of the file. */
+    /**
+     * Reads into {@code target} from {@code position} on; returns the number of bytes read, which is less than requested only at the end of
+     * the file.
+     */
     int read(ByteBuffer target, long position) throws IOException;
 
     /**
@@ -21,14 +24,14 @@ public interface DiskFile extends AutoCloseable {
     /** The file's length in bytes. */
     long size() throws IOException;
 
-    /** Cuts the file off after {@code size} bytes. */
+    /** Truncates the file to {@code size} bytes. */
     void truncate(long size) throws IOException;
 
     /**
-     * Makes the content survive a loss of power (fdatasync). If it fails, nobody knows what is on the disk: what was written since
-     * the last success must be taken for lost, and a second try that succeeds proves nothing.
+     * Makes the content durable (fdatasync). After a failure the state on disk is unknown: everything written since the last successful sync
+     * must be considered lost, and a successful retry proves nothing.
      *
-     * @throws LostWritesException if it fails; it says whether the disk had no space
+     * @throws LostWritesException if the sync fails; it reports whether the disk was full
      */
     void force() throws IOException;
 

@@ -12,11 +12,12 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Tells a full disk from a broken one. The JDK has no exception of its own for that (ENOSPC, EDQUOT), only the system's text, which is in the
- * language of the process. So the system is asked for its text, and if that is another one, whether the disk takes anything.
+ * Distinguishes a full disk from a broken one. The JDK has no exception type for ENOSPC or EDQUOT, only the system's error message, which is
+ * localized. So this class obtains that message from the system and, if the failure has a different one, tests whether the disk accepts a
+ * write.
  */
 final class DiskFullCheck {
-    /** Of quotas and of systems without {@link #FULL_DEVICE}. */
+    /** The messages for quotas, and for systems without {@link #FULL_DEVICE}. */
     private static final List<String> KNOWN =
             List.of("no space left", "quota exceeded", "not enough space", "disk full", "there is not enough space");
 
@@ -25,7 +26,7 @@ final class DiskFullCheck {
 
     private static final Optional<String> TEXT_OF_SYSTEM = textOfSystem();
 
-    /** So much is tried, more than what file systems keep within their own records of a file. */
+    /** The size of the test write: more than file systems store inline in a file's metadata. */
     private static final int TRIAL_BYTES = 64 << 10;
 
     private DiskFullCheck() {}
@@ -49,8 +50,8 @@ final class DiskFullCheck {
     }
 
     /**
-     * The same for a force at {@code path}. Some network file systems say "input/output error" for everything; then the space that is left
-     * tells.
+     * Like {@link #isCauseOf}, for an fsync at {@code path}. Some network file systems report "input/output error" foreverything; then the
+     * free space decides.
      */
     static boolean isCauseOfLoss(IOException failure, Path path) {
         return tells(textOf(failure)) || !isOrdinary(failure) && (isFull(path) || refusesMore(path));
@@ -64,7 +65,7 @@ final class DiskFullCheck {
         }
     }
 
-    /** Whether the system's text says so, in whatever language it speaks. */
+    /** Whether {@code text} is the system's message for a full disk, in any locale. */
     static boolean tells(String text) {
         String lower = text.toLowerCase(Locale.ROOT);
         return TEXT_OF_SYSTEM.filter(text::contains).isPresent()
@@ -76,7 +77,7 @@ final class DiskFullCheck {
         return String.valueOf(reason);
     }
 
-    /** What has an exception of its own in the JDK (no permission, no such file, closed) is something else. */
+    /** A failure with its own exception type in the JDK (no permission, no such file, closed) is not a full disk. */
     private static boolean isOrdinary(IOException failure) {
         return failure.getClass() != IOException.class && failure.getClass() != FileSystemException.class;
     }

@@ -2,11 +2,11 @@ package dev.natsbroker.broker.disk;
 
 import java.io.IOException;
 
-/** There was no space for a write. It may be tried again when there is. */
+/** Thrown when there is no space for a write. The write may be retried once space is available. */
 public final class DiskFullException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    /** With what could not be written. */
+    /** Creates the exception with a message that names what could not be written. */
     public DiskFullException(String message, Throwable cause) {
         super(message, cause);
     }

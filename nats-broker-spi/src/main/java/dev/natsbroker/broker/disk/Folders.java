@@ -6,12 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Works on folders with everything in them. Waits for the device. */
+/** Recursive operations on directories. Blocks on disk I/O. */
 public final class Folders {
 
     private Folders() {}
 
-    /** Deletes a file, or a folder with all that it holds; fine if there is none. */
+    /** Deletes a file, or a directory with all its content, if it exists. */
     public static void remove(Disk disk, Path path) throws IOException {
         if (disk.isDirectory(path)) {
             for (Path below : disk.list(path)) {
@@ -21,7 +21,7 @@ public final class Folders {
         disk.delete(path);
     }
 
-    /** Makes a folder and those above it, so that they survive a loss of power. */
+    /** Durably creates a directory and its parents. */
     public static void make(Disk disk, Path folder) throws IOException {
         Path parent = Objects.requireNonNull(folder.getParent());
         if (!disk.isDirectory(parent)) {
@@ -31,7 +31,7 @@ public final class Folders {
         disk.syncDirectory(parent);
     }
 
-    /** The files in a folder and below it. */
+    /** Lists the files in a directory, recursively. */
     public static List<Path> files(Disk disk, Path folder) throws IOException {
         List<Path> files = new ArrayList<>();
         for (Path path : disk.list(folder)) {
@@ -40,7 +40,7 @@ public final class Folders {
         return files;
     }
 
-    /** Makes the names in a folder and below it survive a loss of power. */
+    /** Syncs a directory and its subdirectories. */
     public static void sync(Disk disk, Path folder) throws IOException {
         for (Path path : disk.list(folder)) {
             if (disk.isDirectory(path)) {

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * A force has failed: what was written since the last one must be taken for lost, whatever a second try says. Network file systems, and some
- * with quotas, tell of a lack of space only here. That is no {@link DiskFullException}: a write that found no space has not happened, but nobody
- * knows which of these have. A caller that can write all of it again, into a new file, may go on as on a full disk.
+ * Thrown when an fsync fails: everything written since the previous one must be considered lost, even if a retry succeeds. Network file
+ * systems, and some with quotas, report a lack of space only here. This differs from a {@link DiskFullException}, whose write is known not to
+ * have happened; here it is unknown which writes have. A caller that can rewrite all the data into a new file may continue as on a full disk.
  */
 public final class LostWritesException extends IOException {
     private static final long serialVersionUID = 1L;
@@ -18,26 +18,26 @@ public final class LostWritesException extends IOException {
         this.lackOfSpace = lackOfSpace;
     }
 
-    /** {@code cause}, from a force at {@code path}, with what an operator can do about it. */
+    /** Wraps {@code cause}, from an fsync at {@code path}, with advice for the operator. */
     public static LostWritesException of(Path path, IOException cause, boolean isLackOfSpace) {
         String reason = " (" + cause.getMessage() + ")";
         return new LostWritesException(
                 isLackOfSpace
                         ? "there was no space for all that was written to " + path + reason
-                                + ", which the file system tells only now: free space or raise the quota, then restart the server"
+                                + ", which the file system reports only now: free space or raise the quota, then restart the server"
                         : path + " could not be synced" + reason
-                                + ": check the device, and if it is a network file system its connection, space and quota, then"
+                                + ": check the disk, and if it is a network file system its connection, space and quota, then"
                                 + " restart the server",
                 isLackOfSpace,
                 cause);
     }
 
-    /** Whether there was no space; else the device may be broken. */
+    /** Whether the disk was full; otherwise it may be broken. */
     public boolean isLackOfSpace() {
         return lackOfSpace;
     }
 
-    /** Without the name of the class: operators read it. */
+    /** Omits the class name, because operators read the result. */
     @Override
     public String toString() {
         return String.valueOf(getMessage());

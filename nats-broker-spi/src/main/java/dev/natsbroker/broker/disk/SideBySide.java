@@ -9,30 +9,27 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Works that wait for the device, done at the same time: a file system makes many syncs durable with one write of its own journal, if they
- * are asked for together.
- */
+/** Runs blocking disk operations in parallel: a file system completes many concurrent syncs with a single write to its own journal. */
 public final class SideBySide {
-    /** A work on the disk. */
+    /** A blocking disk operation. */
     public interface Work {
-        /** Does it. */
+        /** Performs the operation. */
         void run() throws IOException;
     }
 
     private SideBySide() {}
 
     /**
-     * Runs all works, on {@code helpers} and on the calling thread, and returns when all have ended. Whatever no helper has begun the caller
-     * does itself, so that a helper may call this, too.
+     * Runs all operations on {@code helpers} and on the calling thread, and returns when all have finished. The caller runs any that no helper
+     * has started, so a helper may call this too.
      *
-     * @throws IOException the first failure, when all have ended
+     * @throws IOException the first failure, after all have finished
      */
     public static void run(Executor helpers, List<? extends Work> works) throws IOException {
         run(helpers, works, Integer.MAX_VALUE);
     }
 
-    /** The same with at most {@code threadsMax} works at a time. */
+    /** Runs all operations, at most {@code threadsMax} at a time. */
     public static void run(Executor helpers, List<? extends Work> works, int threadsMax) throws IOException {
         List<FutureTask<Boolean>> tasks = new ArrayList<>();
         for (Work work : works) {
@@ -49,7 +46,7 @@ public final class SideBySide {
                 offer(helpers, () -> tasks.forEach(FutureTask::run));
             }
         }
-        tasks.forEach(FutureTask::run); // does nothing for those that somebody has begun
+        tasks.forEach(FutureTask::run); // does nothing for tasks that another thread has started
         Throwable failure = null;
         for (FutureTask<Boolean> task : tasks) {
             Throwable own = failureOf(task);
@@ -68,7 +65,7 @@ public final class SideBySide {
         try {
             helpers.execute(task);
         } catch (RejectedExecutionException e) {
-            return; // they have ended: the caller does it
+            return; // the helpers have shut down: the caller runs the tasks
         }
     }
 
@@ -80,7 +77,7 @@ public final class SideBySide {
                     task.get();
                     return null;
                 } catch (InterruptedException e) {
-                    interrupted = true; // the works go on, and so must who waits for them
+                    interrupted = true; // the operations continue, so the wait must too
                 }
             }
         } catch (ExecutionException e) {

@@ -9,7 +9,7 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes and reads small files that are replaced as a whole, so that a power loss leaves the old content or the new one. Blocks on the disk.
+ * Writes and reads small files that are replaced as a whole, so that a power loss leaves the old content or the new one. Blocks on disk I/O.
  *
  * @hidden
  */

@@ -25,13 +25,13 @@ import org.jspecify.annotations.Nullable;
 /** The file system of the process. */
 final class SystemDisk implements Disk {
     static final SystemDisk INSTANCE = new SystemDisk();
-    /** EINVAL and ENOTSUP, which the JDK tells by their text only. In another language the sync counts as failed. */
+    /** EINVAL and ENOTSUP, which the JDK reports only by their message. In another language the sync counts as failed. */
     private static final Set<String> NO_DIRECTORY_SYNC = Set.of("Invalid argument", "Operation not supported");
 
-    /** By its name: not every JVM has the module that it is in. */
+    /** Looked up by name: not every JVM has its module. */
     private static final Optional<OpenOption> DIRECT = optionOf("com.sun.nio.file.ExtendedOpenOption", "DIRECT");
 
-    /** Linux tells it, and another machine that takes over the store has another. */
+    /** Provided by Linux; another machine that takes over the store has a different id. */
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
     private SystemDisk() {}
@@ -85,11 +85,11 @@ final class SystemDisk implements Disk {
         try {
             return FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE, direct);
         } catch (RuntimeException | IOException e) {
-            return null; // the file can be opened: what is missing is the option
+            return null; // the file can be opened, so the option is unsupported
         }
     }
 
-    /** Some file systems take the option and refuse what is done with it, or want larger pages; the channel checks the size itself. */
+    /** Some file systems accept the option but reject the I/O, or require larger pages; the channel checks the size itself. */
     private static boolean canRead(FileChannel channel, int pageBytes) {
         try {
             ByteBuffer page = ByteBuffer.allocateDirect(2 * pageBytes).alignedSlice(pageBytes);
@@ -100,7 +100,7 @@ final class SystemDisk implements Disk {
         }
     }
 
-    /** A name needs space, too. */
+    /** A directory entry needs space too. */
     private static IOException tellingSpace(String what, Path path, IOException e) {
         return DiskFullCheck.isCauseOf(e, path) ? new DiskFullException("No space to " + what + " " + path, e) : e;
     }
@@ -110,7 +110,7 @@ final class SystemDisk implements Disk {
         return new SystemDiskFile(path, FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE));
     }
 
-    /** Without a channel, which takes more work to set up: a start reads some small files for each stream. */
+    /** Avoids a channel, which costs more to set up: startup reads several small files for each stream. */
     @Override
     public byte[] read(Path path) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
@@ -118,7 +118,7 @@ final class SystemDisk implements Disk {
             file.readFully(bytes);
             return bytes;
         } catch (FileNotFoundException | EOFException e) {
-            return Disk.super.read(path); // which tells the causes apart
+            return Disk.super.read(path); // which distinguishes the causes
         }
     }
 
@@ -132,11 +132,11 @@ final class SystemDisk implements Disk {
         return Files.isDirectory(path);
     }
 
-    /** Not by {@link File#list}, which is quicker but takes a failure of the device for the end of the list. */
+    /** Avoids {@link File#list}, which is faster but treats an I/O error as the end of the list. */
     @Override
     public List<Path> list(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
-            return List.of(); // opening a named pipe would wait for ever
+            return List.of(); // opening a named pipe would block forever
         }
         List<Path> paths = new ArrayList<>();
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
@@ -166,7 +166,7 @@ final class SystemDisk implements Disk {
         }
     }
 
-    /** The JDK does not tell a file system without links from other failures: the copy that follows finds those again. */
+    /** The JDK does not distinguish missing link support from other failures; the fallback copy will hit those again. */
     @Override
     public boolean link(Path existing, Path path) {
         try {
@@ -198,7 +198,7 @@ final class SystemDisk implements Disk {
             channel.force(true);
         } catch (IOException e) {
             if (NO_DIRECTORY_SYNC.contains(String.valueOf(e.getMessage()))) {
-                return; // some shared folders and network file systems have no such call, so nothing has failed
+                return; // some shared directorys and network file systems have no such call, so nothing has failed
             }
             throw LostWritesException.of(directory, e, DiskFullCheck.isCauseOfLoss(e, directory));
         }

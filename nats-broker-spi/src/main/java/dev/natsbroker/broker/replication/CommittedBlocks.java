@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A piece of a replicated log.
+ * A range of committed blocks of a replicated log.
  *
- * @param blocks the blocks in their order, each backed by an accessible array that nobody changes; there may be none
- * @param end where the piece ends and the next one begins
+ * @param blocks the blocks in order, each backed by an accessible array that must not be changed; may be empty
+ * @param end where the range ends and the next one begins
  */
 public record CommittedBlocks(List<ByteBuffer> blocks, LogPosition end) {}

@@ -1,15 +1,19 @@
 package dev.natsbroker.broker.replication;
 
-/** A replica does not have the blocks that were asked for any more. */
+/** Thrown when the requested blocks have been discarded by log compaction. */
 public final class CompactedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
     private final long index;
 
-    /** @param index the log can be read after this index */
+    /**
+     * Creates the exception.
+     *
+     * @param index the log can be read after this index
+     */
     public CompactedException(long index) {
-        super("The log has forgotten its blocks up to index " + index);
+        super("The log has compacted its blocks up to index " + index);
         this.index = index;
     }
 

@@ -5,14 +5,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica knows of its group.
+ * A replica's view of its group.
  *
- * @param term the present term
- * @param leader the name of the server that leads, or null if none is known
- * @param committed up to which index the log is committed, even if this replica does not have all of that yet
- * @param voters the names of the servers that vote; this server is among them only if its present replica does
- * @param followers how far the other voters are; only the leader knows
- * @param problem why this replica takes no part at the moment, with advice for the operator; null if it does
+ * @param term the current term
+ * @param leader the name of the leader, or null if none is known
+ * @param committed the commit index, even if this replica does not have all those entries yet
+ * @param voters the names of the voting servers; includes this server only if its current replica votes
+ * @param followers the progress of the other voters; known only to the leader
+ * @param problem why this replica is not participating, with advice for the operator; null if it is
  * @param stored what its log holds
  */
 public record GroupStatus(
@@ -24,7 +24,7 @@ public record GroupStatus(
         @Nullable String problem,
         Stored stored) {
 
-    /** Of a replica whose log is not open. */
+    /** The status of a replica whose log is not open. */
     public static final GroupStatus UNKNOWN = new GroupStatus(0, null, -1, Set.of(), List.of(), null, Stored.NOTHING);
 
     /**
@@ -32,23 +32,23 @@ public record GroupStatus(
      *
      * @param server its name
      * @param lag how many committed entries it lacks
-     * @param silentNanos the time since it answered last
+     * @param silentNanos the time since its last response
      */
     public record Follower(String server, long lag, long silentNanos) {}
 
     /**
      * What a replica has on its disk.
      *
-     * @param first the index of the first entry that is not forgotten
+     * @param first the index of the first entry that is not compacted
      * @param last the last entry; before {@code first} if there is none
      * @param bytes the size of the entries
-     * @param votedFor the server that has its vote in the present term; empty for none
+     * @param votedFor the server it voted for in the current term; empty for none
      */
     public record Stored(long first, LogPosition last, long bytes, String votedFor) {
-        /** Of a log that is not open. */
+        /** The value for a log that is not open. */
         public static final Stored NOTHING = new Stored(0, LogPosition.START, 0, "");
 
-        /** Whether it has never had a block. The first entry only names the founders, each of which writes it by itself. */
+        /** Whether the log has never held a block. The first entry only lists the initial members, each of which writes it locally. */
         public boolean isUnused() {
             return last.index() < 1;
         }

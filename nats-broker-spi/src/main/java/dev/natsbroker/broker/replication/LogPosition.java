@@ -1,10 +1,10 @@
 package dev.natsbroker.broker.replication;
 
 /**
- * A place in a replicated log.
+ * A position in a replicated log.
  *
- * @param term the term of the leader that wrote there
- * @param index rises with each block, not always by one
+ * @param term the term of the leader that wrote the entry
+ * @param index increases with each block, not always by one
  */
 public record LogPosition(long term, long index) {
 

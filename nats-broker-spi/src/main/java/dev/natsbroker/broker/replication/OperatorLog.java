@@ -2,7 +2,7 @@ package dev.natsbroker.broker.replication;
 
 import java.lang.System.Logger.Level;
 
-/** Takes the lines that an operator has to read. Thread-safe; never throws. */
+/** Receives log messages for operators. Thread-safe; never throws. */
 @FunctionalInterface
 public interface OperatorLog {
 

@@ -9,11 +9,11 @@ import java.util.List;
  */
 public interface PeerNetwork {
 
-    /** Takes messages, on any thread. Must not block. */
+    /** Receives messages, on any thread. Must not block. */
     @FunctionalInterface
     interface Receiver {
 
-        /** Takes a message of the server named {@code from}, and may keep it. */
+        /** Receives a message from the server named {@code from}; may retain the array. */
         void receive(String from, byte[] message);
     }
 
@@ -23,9 +23,9 @@ public interface PeerNetwork {
     }
 
     /**
-     * Sends a message that arrives as one, without copying its parts together first.
+     * Sends the parts as a single message, without concatenating them first.
      *
-     * @param parts backed by arrays, which the caller does not change afterwards; their positions stay
+     * @param parts backed by arrays, which the caller must not change afterwards; their positions are preserved
      */
     void send(String server, String topic, List<ByteBuffer> parts);
 
@@ -33,9 +33,9 @@ public interface PeerNetwork {
     void broadcast(String topic, byte[] message);
 
     /**
-     * Passes the messages of a topic to {@code receiver}.
+     * Subscribes {@code receiver} to a topic.
      *
-     * @return ends that
+     * @return an action that unsubscribes
      */
     Runnable listen(String topic, Receiver receiver);
 }

@@ -4,14 +4,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** Warns at most once a minute, of what another server may repeat many times a second. Thread-safe. */
+/** Logs at most one warning a minute, for events that another server may repeat many times a second. Thread-safe. */
 public final class RateLimitedWarning {
     private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Consumer<String> log;
     private final AtomicLong nextNanos = new AtomicLong(System.nanoTime());
 
-    /** Warns in {@code log}. */
+    /** Creates a warning that is written to {@code log}. */
     public RateLimitedWarning(Consumer<String> log) {
         this.log = log;
     }

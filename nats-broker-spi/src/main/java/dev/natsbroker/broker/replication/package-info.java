@@ -1,4 +1,4 @@
-/** The ports of consensus: logs that several servers agree on, and the network between these servers. */
+/** The consensus SPI: replicated logs, and the network between the servers that hold them. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.replication;

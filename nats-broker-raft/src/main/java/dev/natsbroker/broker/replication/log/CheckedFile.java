@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/** A small file of the log, whose content follows its checksum. Without it the log is damaged. */
+/** A small metadata file of the log: a checksum followed by the content. The log is damaged if the file is missing or invalid. */
 final class CheckedFile {
     private static final int BYTES_MAX = 1 << 20;
 

@@ -2,11 +2,15 @@ package dev.natsbroker.broker.replication.log;
 
 import java.io.IOException;
 
-/** A replica's files do not hold what was synced, so that it cannot keep its promises. */
+/** Thrown when a replica's files have lost synced data, so that it can no longer honor its votes and acknowledgments. */
 public final class DamagedLogException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    /** @param finding what is wrong, and where */
+    /**
+     * Creates the exception.
+     *
+     * @param finding what is wrong, and where
+     */
     public DamagedLogException(String finding) {
         super(finding);
     }

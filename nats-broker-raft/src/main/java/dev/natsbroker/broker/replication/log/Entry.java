@@ -4,17 +4,17 @@ import dev.natsbroker.broker.replication.LogPosition;
 import java.nio.ByteBuffer;
 
 /**
- * An entry of a log.
+ * A Raft log entry.
  *
- * @param tag {@link #MEMBERS}, or whatever the proposer has chosen that is not negative
- * @param data backed by an array; nobody changes it or moves its position
+ * @param tag {@link #MEMBERS}, or a non-negative value chosen by the proposer
+ * @param data backed by an array; its content and position must not be changed
  */
 public record Entry(long term, long index, int tag, ByteBuffer data) {
 
-    /** The tag of an entry that says who the members are. */
+    /** The tag of a configuration entry, which lists the members. */
     public static final int MEMBERS = -1;
 
-    /** The limit for the data of an entry. A larger block is split, and each follower has to copy it together again. */
+    /** The maximum data size of an entry. A larger block is split, and each follower has to reassemble it by copying. */
     public static final int BYTES_MAX = 1 << 20;
 
     /** The length of its data. */
@@ -22,7 +22,7 @@ public record Entry(long term, long index, int tag, ByteBuffer data) {
         return data.remaining();
     }
 
-    /** Its place. */
+    /** The term and index of this entry. */
     public LogPosition mark() {
         return new LogPosition(term, index);
     }

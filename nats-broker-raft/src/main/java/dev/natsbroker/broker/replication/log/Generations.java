@@ -12,21 +12,21 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The file {@code generations}, which tells a replica from an old copy of it. A replica counts its generation up while it takes part, and the
- * other members remember it. A generation is durable before anybody hears of it, so no crash leaves it lower than they remember.
- * Thread-safe; {@link LogStore} lets one thread at a time write.
+ * The file {@code generations}, used to detect a replica that was rolled back to an old copy. A replica increments its generation while it
+ * participates, and the other members remember it. A generation is durable before it is announced, so no crash leaves it lower than they
+ * remember. Thread-safe; {@link LogStore} serializes writes.
  */
 public final class Generations {
     private static final String FILE = "generations";
 
-    /** They fit into one sector, which a device writes whole or not at all. */
+    /** This many members fit into one sector, which a disk writes atomically. */
     private static final int MEMBERS_MAX = 30;
 
     private final DiskFile file;
 
     /**
-     * By the hash of a member's id; the one whose news is oldest comes first. If two ids ever shared a hash, one member would join again with
-     * a new id. A change replaces the map.
+     * Keyed by the hash of the member id, least recently updated first. On a hash collision, one member would rejoin with a new id.
+     * Copy-on-write.
      */
     private final AtomicReference<Map<Integer, Long>> others;
 
@@ -54,7 +54,7 @@ public final class Generations {
         for (int left = bytes.getInt(); left > 0; left--) {
             others.put(bytes.getInt(), bytes.getLong());
         }
-        // After a kill or a failed sync the page cache may show a generation that the device does not have.
+        // After a kill or a failed sync the page cache may show a generation that the disk does not have.
         try (DiskFile file = disk.openExisting(path)) {
             CheckedFile.write(file, encode(own, others));
             file.force();
@@ -62,12 +62,12 @@ public final class Generations {
         return new Generations(disk.openExisting(path), own, others);
     }
 
-    /** The generation of this replica that the device has. */
+    /** The durable generation of this replica. */
     public long own() {
         return own;
     }
 
-    /** The highest generation that {@code member} was heard to have, or 0. */
+    /** The highest generation received from {@code member}, or 0. */
     public long of(String member) {
         return others().getOrDefault(member.hashCode(), 0L);
     }
@@ -76,7 +76,7 @@ public final class Generations {
         return requireNonNull(others.get());
     }
 
-    /** Notes the generation of another member in memory, and returns whether it is news. */
+    /** Records the generation of another member in memory, and returns whether it has changed. */
     public boolean heard(String member, long generation) {
         if (generation <= of(member)) {
             return false;
@@ -92,7 +92,7 @@ public final class Generations {
         return true;
     }
 
-    /** Makes room for a lower generation of {@code member}. */
+    /** Discards the generation of {@code member}, so that a lower one is accepted. */
     public void forget(String member) {
         others.updateAndGet(before -> without(before, member));
     }
@@ -103,7 +103,7 @@ public final class Generations {
         return rest;
     }
 
-    /** Not forced: to forget what was heard only weakens the check, and {@link #advance} forces it later. */
+    /** Not synced: losing a received generation only weakens the check, and {@link #advance} syncs the file later. */
     void save() throws IOException {
         CheckedFile.write(file, encode(own, others()));
     }
@@ -119,7 +119,7 @@ public final class Generations {
         file.close();
     }
 
-    /** Always of one length, so that it is written in place, on a full disk too. */
+    /** The length is fixed, so that the file can be overwritten in place even on a full disk. */
     private static ByteBuffer encode(long own, Map<Integer, Long> others) {
         ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES + Integer.BYTES + MEMBERS_MAX * (Integer.BYTES + Long.BYTES));
         bytes.putLong(own).putInt(others.size());

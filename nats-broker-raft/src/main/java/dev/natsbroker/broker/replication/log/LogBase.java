@@ -5,21 +5,21 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a log keeps of its forgotten entries, which are committed.
+ * What a log retains of its compacted entries, all of which are committed.
  *
- * @param mark the last of them
- * @param members the last of them that says who the members are; null if nothing is forgotten
+ * @param mark the position of the last compacted entry
+ * @param members the last compacted configuration entry; null if nothing is compacted
  */
 public record LogBase(LogPosition mark, @Nullable Entry members) {
 
     static final LogBase START = new LogBase(LogPosition.START, null);
 
-    /** The index of the last forgotten entry. */
+    /** The index of the last compacted entry. */
     public long index() {
         return mark.index();
     }
 
-    /** What {@link #read} reads. */
+    /** Serializes the base for {@link #read}. */
     public byte[] toBytes() {
         ByteBuffer bytes = ByteBuffer.allocate(members == null ? 2 * Long.BYTES : 4 * Long.BYTES + members.length());
         bytes.putLong(mark.term()).putLong(mark.index());

@@ -8,19 +8,19 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The place of a replica's files.
+ * The directory of a replica's files.
  *
- * @param owner names the server and the group
- * @param segmentBytes after how many bytes the next file of entries begins
+ * @param owner identifies the server and the group
+ * @param segmentBytes the size at which a new segment is started
  */
 public record LogDirectory(Disk disk, Path path, String owner, int segmentBytes) {
 
-    /** Whether no replica has ever been here. */
+    /** Whether the directory has never held a replica. */
     public boolean isUnused() throws IOException {
         return !hasLog() && !disk.exists(aside());
     }
 
-    /** Whether there is a log, be it sound or not. */
+    /** Whether a log exists, intact or damaged. */
     public boolean hasLog() throws IOException {
         return disk.exists(path.resolve(MemberFile.FILE))
                 || !LogSegment.list(disk, path).isEmpty();
@@ -31,7 +31,7 @@ public record LogDirectory(Disk disk, Path path, String owner, int segmentBytes)
         return path.resolve("damaged");
     }
 
-    /** Makes an empty log. */
+    /** Creates an empty log. */
     public void create(String incarnation) throws IOException {
         createDurably(path.toAbsolutePath());
         try (SyncedMark synced = new SyncedMark(disk, path)) {
@@ -51,7 +51,7 @@ public record LogDirectory(Disk disk, Path path, String owner, int segmentBytes)
         disk.syncDirectory(parent);
     }
 
-    /** Moves the files out of the way, in place of those that were set aside before. */
+    /** Moves the files aside, replacing any that were set aside earlier. */
     public void setAside() throws IOException {
         createDurably(aside());
         for (Path earlier : disk.list(aside())) {
@@ -67,15 +67,15 @@ public record LogDirectory(Disk disk, Path path, String owner, int segmentBytes)
     }
 
     /**
-     * Opens the log, without a tail that was torn before it was synced.
+     * Opens the log, discarding a torn tail that was never synced.
      *
-     * @param indexMax later entries are dropped: after a failed sync the page cache may show what the device does not have
+     * @param indexMax later entries are dropped: after a failed sync the page cache may show what the disk does not have
      * @throws DamagedLogException if the files do not hold what was synced
      */
     public LogStore open(long indexMax) throws IOException {
         MemberFile note = MemberFile.read(disk, path);
         if (!note.owner().equals(owner)) {
-            throw new DamagedLogException("the log in " + path + " is that of " + note.owner() + ", not of " + owner);
+            throw new DamagedLogException("the log in " + path + " belongs to " + note.owner() + ", not to " + owner);
         }
         LogScan scan = new LogScan(disk, path, note.base());
         scan.run(indexMax);

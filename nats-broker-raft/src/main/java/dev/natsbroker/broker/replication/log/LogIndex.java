@@ -9,12 +9,12 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * What is known of a log without reading it. Immutable, so that any thread may ask it.
+ * The in-memory metadata of a log. Immutable, so that any thread may query it.
  *
- * @param base what is forgotten
+ * @param base the compacted prefix
  * @param last the last entry, which may not be durable yet; the base if there is none
- * @param terms the terms by the first index that has them, from the base on
- * @param members the entries that say who the members are, by their index
+ * @param terms the terms by their first index, starting at the base
+ * @param members the configuration entries by index
  */
 public record LogIndex(
         LogBase base, LogPosition last, NavigableMap<Long, Long> terms, NavigableMap<Long, Entry> members) {
@@ -31,22 +31,22 @@ public record LogIndex(
                 members);
     }
 
-    /** Whether {@code index} lies between the base and the last entry, both included. */
+    /** Whether {@code index} is between the base and the last entry, inclusive. */
     public boolean knows(long index) {
         return index >= base.index() && index <= last.index();
     }
 
-    /** The mark of an index that it {@linkplain #knows knows}. */
+    /** The position of a {@linkplain #knows known} index. */
     public LogPosition markAt(long index) {
         return new LogPosition(requireNonNull(terms.floorEntry(index)).getValue(), index);
     }
 
-    /** Whether the log leads through {@code mark}; false if that lies before the base. */
+    /** Whether the log has an entry with the term and index of {@code mark}; false if that precedes the base. */
     public boolean contains(LogPosition mark) {
         return knows(mark.index()) && markAt(mark.index()).term() == mark.term();
     }
 
-    /** The base of a log that goes on after an index that this one {@linkplain #knows knows}. */
+    /** The base that results from compacting up to a {@linkplain #knows known} index. */
     public LogBase baseAt(long index) {
         Map.Entry<Long, Entry> valid = members.floorEntry(index);
         return new LogBase(markAt(index), valid == null ? null : valid.getValue());
@@ -85,7 +85,7 @@ public record LogIndex(
         return copy;
     }
 
-    /** Its data may be a part of a large buffer. */
+    /** Copies an entry, whose data may be a slice of a large buffer. */
     private static Entry copyOf(Entry entry) {
         ByteBuffer data = ByteBuffer.allocate(entry.length()).put(entry.data().duplicate());
         return new Entry(entry.term(), entry.index(), entry.tag(), data.flip());

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the files of a log when it is opened, and finds where it ends. Owned by the thread that opens. */
+/** Scans the files of a log when it is opened, to find its end. Owned by the opening thread. */
 final class LogScan {
     private final Disk disk;
     private final Path directory;
@@ -23,7 +23,7 @@ final class LogScan {
         this.logIndex = LogIndex.of(base);
     }
 
-    /** Reads up to the first flaw or {@code indexMax}; fails if less is there than was synced. */
+    /** Reads up to the first invalid record or {@code indexMax}; fails if less is there than was synced. */
     void run(long indexMax) throws IOException {
         long synced = SyncedMark.read(disk, directory);
         findSegments();
@@ -91,7 +91,7 @@ final class LogScan {
         return segment.parse(window.flip(), segment.next());
     }
 
-    /** What a killed process has left in the page cache counts as durable from now on. */
+    /** Syncs what a killed process left in the page cache, which counts as durable from now on. */
     private void settle(LogSegment last) throws IOException {
         try (DiskFile file = disk.openExisting(last.path())) {
             file.truncate(last.bytes());

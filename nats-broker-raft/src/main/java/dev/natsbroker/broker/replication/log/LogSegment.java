@@ -16,8 +16,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of records: checksum, length, term, index, tag, data. The checksums are salted, so that nothing of what the file held in an earlier use
- * passes for a record. One thread adds, any reads.
+ * A file of records: checksum, length, term, index, tag, data. The checksums are salted, so that stale content of a recycled file is never
+ * taken for a record. One thread appends; any thread reads.
  */
 final class LogSegment {
     static final int HEAD_BYTES = 3 * Integer.BYTES + 2 * Long.BYTES;
@@ -42,7 +42,7 @@ final class LogSegment {
                 directory.resolve(hex.toHexDigits(first) + "-" + hex.toHexDigits(salt) + ".log"), first, salt);
     }
 
-    /** The segments in {@code directory} in their order, not read yet. */
+    /** Lists the segments in {@code directory} in order, without reading them. */
     static List<LogSegment> list(Disk disk, Path directory) throws IOException {
         List<LogSegment> found = new ArrayList<>();
         for (Path path : disk.list(directory)) {
@@ -88,7 +88,7 @@ final class LogSegment {
         count = (int) (Math.min(index, next()) - first);
     }
 
-    /** What stands before the data of {@code entry}. */
+    /** The record header that precedes the data of {@code entry}. */
     ByteBuffer headOf(Entry entry) {
         ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES).putInt(0).putInt(entry.length());
         head.putLong(entry.term()).putLong(entry.index()).putInt(entry.tag());
@@ -98,7 +98,7 @@ final class LogSegment {
         return head.putInt(0, (int) crc.getValue() ^ salt).flip();
     }
 
-    /** The entry {@code index} at the position of {@code bytes}, which moves past it; null if anything else is there. */
+    /** Parses entry {@code index} at the position of {@code bytes} and advances past it; returns null if anything else is there. */
     @Nullable
     Entry parse(ByteBuffer bytes, long index) {
         if (bytes.remaining() < HEAD_BYTES) {
@@ -118,7 +118,7 @@ final class LogSegment {
         return entry;
     }
 
-    /** Reads the entry {@code from}, and those after it up to {@code to} that this file has, until they have {@code bytesMax}. */
+    /** Reads entry {@code from} and its successors in this file up to {@code to}, until their size reaches {@code bytesMax}. */
     List<Entry> read(Disk disk, long from, long to, int bytesMax) throws IOException {
         long limit = Math.min(to + 1, next());
         long end = from + 1;

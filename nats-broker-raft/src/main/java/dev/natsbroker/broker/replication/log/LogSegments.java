@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/** The files of a log's entries. One thread at a time changes the end, one the beginning; any reads. */
+/** The segment files of a log. One thread at a time changes the tail, and one the head; any thread reads. */
 final class LogSegments implements AutoCloseable {
     static final String SPARE = ".spare";
     private static final int SPARES_MAX = 8;
@@ -35,7 +35,7 @@ final class LogSegments implements AutoCloseable {
         recovered.forEach(segment -> byFirst.put(segment.first(), segment));
     }
 
-    /** Returns when the device has the entries. */
+    /** Returns when the entries are durable. */
     void append(List<Entry> entries) throws IOException {
         if (last().bytes() >= segmentBytes) {
             continueAt(last().next());
@@ -54,7 +54,7 @@ final class LogSegments implements AutoCloseable {
         return requireNonNull(byFirst.lastEntry()).getValue();
     }
 
-    /** Durably drops the entries from {@code index} on. No file is cut for that: it ends where the next one begins. */
+    /** Durably drops the entries from {@code index} on. No file is truncated: a segment ends where the next one begins. */
     void continueAt(long index) throws IOException {
         closeOutput();
         List<LogSegment> dropped =
@@ -71,7 +71,7 @@ final class LogSegments implements AutoCloseable {
         begin(LogSegment.beginningAt(index, directory));
     }
 
-    /** What {@code segment} hides of the file before it must not come back when it is deleted. */
+    /** Truncates the previous file, whose entries superseded by {@code segment} must not reappear when that is deleted. */
     private void cutBefore(LogSegment segment) throws IOException {
         Map.Entry<Long, LogSegment> before = byFirst.lowerEntry(segment.first());
         if (before != null) {
@@ -108,7 +108,7 @@ final class LogSegments implements AutoCloseable {
         return bytes;
     }
 
-    /** The last index of the whole files that lie more than {@code tailBytes} before the end of entry {@code index}; -1 if there are none. */
+    /** The last index of the whole files that end more than {@code tailBytes} before the end of entry {@code index}; -1 if there are none. */
     long dispensable(long index, long tailBytes) {
         long kept = 0;
         for (LogSegment segment :
@@ -121,7 +121,7 @@ final class LogSegments implements AutoCloseable {
         return -1;
     }
 
-    /** Gives up the files that begin at or before {@code index}. Some are used again, because writing over a file is the cheapest. */
+    /** Discards the files that begin at or before {@code index}. Some are recycled, because overwriting a file is cheapest. */
     void forget(long index) throws IOException {
         for (LogSegment segment : List.copyOf(byFirst.headMap(index, true).values())) {
             byFirst.remove(segment.first());

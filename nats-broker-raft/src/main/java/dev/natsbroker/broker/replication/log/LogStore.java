@@ -11,8 +11,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open log of a replica. Thread-safe, but only one thread at a time adds or drops entries at the end. Whatever may throw an {@link IOException}
- * waits for the device. Once writing has failed the log can only be read and closed, because a second try that succeeds proves nothing.
+ * The open log of a replica. Thread-safe, but only one thread at a time appends or truncates. Every method that may throw an
+ * {@link IOException} blocks on disk I/O. After a write failure the log can only be read and closed, because a successful retry proves
+ * nothing.
  */
 public final class LogStore implements AutoCloseable {
     private static final int RECENT_BYTES = 4 << 20;
@@ -29,7 +30,7 @@ public final class LogStore implements AutoCloseable {
     private final RecentEntries recent;
     private final AtomicReference<LogIndex> logIndex;
 
-    /** For the note, the generations and the beginning of the log; taken before {@link #endLock}. */
+    /** Guards the note, the generations and the head of the log; acquired before {@link #endLock}. */
     private final ReentrantLock noteLock = new ReentrantLock();
 
     private final ReentrantLock endLock = new ReentrantLock();
@@ -55,17 +56,17 @@ public final class LogStore implements AutoCloseable {
         this.recent = new RecentEntries(durable + 1);
     }
 
-    /** Tells this replica from those that the server had before. */
+    /** Distinguishes this replica from earlier replicas on the same server. */
     public String incarnation() {
         return note.incarnation();
     }
 
-    /** What the log holds now. */
+    /** The current metadata of the log. */
     public LogIndex logIndex() {
         return requireNonNull(logIndex.get());
     }
 
-    /** Up to which index the device has the entries. */
+    /** The index of the last durable entry. */
     public long durable() {
         return durable;
     }
@@ -80,7 +81,7 @@ public final class LogStore implements AutoCloseable {
         return note.vote();
     }
 
-    /** Makes a vote durable, unless a later one has overtaken it. */
+    /** Persists a vote, unless a later one has superseded it. */
     public void vote(Vote vote) throws IOException {
         change(noteLock, () -> {
             if (vote.isAfter(vote())) {
@@ -94,12 +95,12 @@ public final class LogStore implements AutoCloseable {
         return generations;
     }
 
-    /** Durably counts this replica's generation up. */
+    /** Durably increments this replica's generation. */
     public void advanceGeneration() throws IOException {
         change(noteLock, generations::advance);
     }
 
-    /** Writes what was heard of the other members' generations. */
+    /** Writes the generations received from the other members. */
     public void saveGenerations() throws IOException {
         change(noteLock, generations::save);
     }
@@ -110,7 +111,7 @@ public final class LogStore implements AutoCloseable {
         logIndex.updateAndGet(before -> before.with(entry));
     }
 
-    /** Makes entries durable: all that wait, or as many as a file takes. */
+    /** Makes pending entries durable: all of them, or as many as fit into one file. */
     public void sync() throws IOException {
         change(endLock, () -> {
             List<Entry> entries = recent.read(durable + 1, logIndex().last().index(), directory.segmentBytes());
@@ -124,12 +125,12 @@ public final class LogStore implements AutoCloseable {
         });
     }
 
-    /** Nobody is expected to read up to {@code index} again: in memory these entries would only be copied by the garbage collector. */
+    /** Evicts the entries up to {@code index} from memory. No reader is expected to need them, and the garbage collector would only copy them. */
     public void release(long index) {
         released = index;
     }
 
-    /** Makes it durable how far the log is synced, and frees the memory of a log that is idle. */
+    /** Persists the synced index, and frees the memory of an idle log. */
     public void settle(boolean isIdle) throws IOException {
         change(endLock, () -> {
             synced.force();
@@ -137,13 +138,13 @@ public final class LogStore implements AutoCloseable {
         });
     }
 
-    /** The entries {@code from} to {@code to} until they have {@code bytesMax}; none if the first is not in memory. */
+    /** The entries {@code from} to {@code to}, until their size reaches {@code bytesMax}; none if the first is not in memory. */
     public List<Entry> recent(long from, long to, int bytesMax) {
         return recent.read(from, to, bytesMax);
     }
 
     /**
-     * The entry {@code from}, and perhaps more up to {@code to} and about {@code bytesMax}.
+     * Reads entry {@code from}, and possibly more up to {@code to} and about {@code bytesMax}.
      *
      * @throws CompactedException if the log begins later
      */
@@ -171,11 +172,11 @@ public final class LogStore implements AutoCloseable {
         });
     }
 
-    /** Drops all entries, and goes on after a base that the log does not lead through. */
+    /** Drops all entries, and continues after a base that the log does not contain. */
     public void restartAfter(LogBase base) throws IOException {
         changeBothEnds(() -> {
             if (logIndex().last().index() >= base.index()) {
-                truncate(base.index()); // or a crash could leave them after the new base
+                truncate(base.index()); // otherwise a crash could leave these entries after the new base
             }
             write(note.with(base));
             logIndex.set(LogIndex.of(base));
@@ -192,7 +193,7 @@ public final class LogStore implements AutoCloseable {
         segments.continueAt(index + 1);
     }
 
-    /** Forgets the files that lie more than {@code tailBytes} before the committed entry {@code index}. */
+    /** Compacts the log: discards the files that end more than {@code tailBytes} before the committed entry {@code index}. */
     public void forget(long index, long tailBytes) throws IOException {
         change(noteLock, () -> {
             long last = segments.dispensable(index, tailBytes);
@@ -230,7 +231,7 @@ public final class LogStore implements AutoCloseable {
         }
     }
 
-    /** Ends writing; what is durable can still be read. */
+    /** Stops writing; durable entries can still be read. */
     @Override
     @SuppressWarnings("try") // each file is closed even if another one fails to
     public void close() throws IOException {

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 /**
  * The content of the file {@code member}.
  *
- * @param owner names the server and the group, so that the files of another one are not believed
- * @param incarnation tells this replica from those that the server had before
+ * @param owner identifies the server and the group, so that another replica's files are rejected
+ * @param incarnation distinguishes this replica from earlier replicas on the same server
  */
 record MemberFile(String owner, String incarnation, Vote vote, LogBase base) {
     static final String FILE = "member";
@@ -45,7 +45,7 @@ record MemberFile(String owner, String incarnation, Vote vote, LogBase base) {
         byte format = bytes.get();
         if (format != FORMAT) {
             throw new IOException("The log in " + directory + " has format " + format + ", this server reads " + FORMAT
-                    + ": run the version that has written it");
+                    + ": run the version that wrote it");
         }
         long term = bytes.getLong();
         return new MemberFile(text(bytes), text(bytes), new Vote(term, text(bytes)), LogBase.read(bytes));

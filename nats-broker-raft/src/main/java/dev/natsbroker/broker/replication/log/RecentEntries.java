@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The end of a log in memory: all that is not durable yet, and some more for readers that keep up. Thread-safe. */
+/** The in-memory tail of a log: all entries that are not durable yet, and some more for readers that keep up. Thread-safe. */
 final class RecentEntries {
-    /** What an entry takes beside its data, with the message that it came in. */
+    /** The memory overhead of an entry, including the message that carried it. */
     private static final int OVERHEAD_BYTES = 512;
 
     private final Map<Long, Entry> byIndex = new ConcurrentHashMap<>();
@@ -26,7 +26,7 @@ final class RecentEntries {
         bytes.addAndGet(entry.length() + OVERHEAD_BYTES);
     }
 
-    /** The entries {@code from} to {@code to} until they have {@code bytesMax}; none if the first is not here. */
+    /** The entries {@code from} to {@code to}, until their size reaches {@code bytesMax}; none if the first is not cached. */
     List<Entry> read(long from, long to, int bytesMax) {
         List<Entry> entries = new ArrayList<>();
         long taken = 0;
@@ -41,14 +41,14 @@ final class RecentEntries {
         return entries;
     }
 
-    /** Only for whoever writes the log. */
+    /** Called only by the log's writer. */
     void shrink(int bytesMax, long durable) {
         while (first <= durable && bytes.get() > bytesMax) {
             bytes.addAndGet(-requireNonNull(byIndex.remove(first++)).length() - OVERHEAD_BYTES);
         }
     }
 
-    /** Only for whoever writes the log, while nothing is added. */
+    /** Called only by the log's writer, while nothing is appended. */
     void restartAt(long index) {
         byIndex.clear();
         bytes.set(0);

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/** Appends to the file of a segment in whole pages, past the page cache where that is offered. Owned by whoever writes the log. */
+/** Appends to a segment file in whole pages, with direct I/O where supported. Owned by the log's writer. */
 final class SegmentOutput implements AutoCloseable {
     private static final int PAGE_BYTES = 4096;
     private static final int BUFFER_BYTES = 1 << 20;
@@ -18,7 +18,7 @@ final class SegmentOutput implements AutoCloseable {
     private long bufferStart;
     private long fileBytes;
 
-    /** @param buffer of {@link #newBuffer}; it serves one output after the other */
+    /** @param buffer from {@link #newBuffer}; reused by successive outputs */
     SegmentOutput(Disk disk, Path path, ByteBuffer buffer) throws IOException {
         try (DiskFile made = disk.open(path)) {
             this.fileBytes = made.size();
@@ -63,7 +63,7 @@ final class SegmentOutput implements AutoCloseable {
         bufferStart += wholePages;
     }
 
-    /** The sync of a file that grows also waits for the file system's journal; so small writes make it grow seldom. */
+    /** Preallocates zeros so that small writes rarely grow the file: syncing a grown file also waits for the file system's journal. */
     private void addZerosAhead() {
         long end = Math.min(buffer.capacity(), SMALL_WRITE_BYTES + fileBytes);
         while (buffer.position() < end) {

@@ -7,8 +7,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * The file {@code synced}, which tells a torn tail from damage: a log that ends before its index has lost what it had promised. It is written
- * after each sync of the log but forced seldom, so a loss of power may leave it too low, never too high. Owned by whoever writes the log.
+ * The file {@code synced}, which distinguishes a torn tail from corruption: a log that ends before this index has lost acknowledged entries.
+ * It is written after each sync of the log but rarely synced itself, so a power loss may leave it too low, never too high. Owned by the log's
+ * writer.
  */
 final class SyncedMark implements AutoCloseable {
     private static final String FILE = "synced";
@@ -24,7 +25,7 @@ final class SyncedMark implements AutoCloseable {
         return CheckedFile.read(disk, directory.resolve(FILE)).getLong();
     }
 
-    /** In place: it lies in one sector, which a device writes whole or not at all. */
+    /** Overwrites in place: the content fits into one sector, which a disk writes atomically. */
     void write(long index) throws IOException {
         CheckedFile.write(file, ByteBuffer.allocate(Long.BYTES).putLong(0, index));
         isForced = false;

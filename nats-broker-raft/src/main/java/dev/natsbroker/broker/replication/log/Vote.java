@@ -3,7 +3,7 @@ package dev.natsbroker.broker.replication.log;
 /**
  * The latest term that a replica has seen.
  *
- * @param candidate for whom it has voted in that term; empty for nobody
+ * @param candidate the member it voted for in that term; empty if none
  */
 public record Vote(long term, String candidate) {
 

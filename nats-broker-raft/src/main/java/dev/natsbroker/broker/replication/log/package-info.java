@@ -1,11 +1,11 @@
 /**
- * What a replica keeps on disk: its entries and its promises. Knows nothing of elections or of other servers.
+ * The persistent state of a replica: its log entries, term and vote. Independent of elections and of other servers.
  *
  * <pre>
- *   member            who this replica is, its vote, and where its log begins
- *   synced            up to which index the log has been on the device
+ *   member            this replica's identity, its vote, and where its log begins
+ *   synced            the index up to which the log has been synced
  *   INDEX-SALT.log    the entries from INDEX on, up to where the next such file begins
- *   *.spare           forgotten files, which are written over
+ *   *.spare           compacted files, kept for reuse
  *   damaged/          the files that were set aside last
  * </pre>
  */

@@ -3,8 +3,8 @@ package dev.natsbroker.broker.replication.ratis;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How quickly a follower answers, and for how long its entries may be gathered. A commit waits only for the quickest followers. The others
- * get the blocks of a busy log several at a time, which saves requests and syncs. Owned by the worker.
+ * Tracks a follower's response time and decides how long its entries may be batched. A commit waits only for the fastest followers. The others
+ * receive the blocks of a busy log in batches, which saves requests and syncs. Owned by the worker.
  */
 final class AppendBatching {
     static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
@@ -13,7 +13,7 @@ final class AppendBatching {
     /** Well below the lag at which a replica is no longer shown as current. */
     static final int GATHER_BLOCKS = 16;
 
-    /** One answer moves the usual time by this part of its difference. */
+    /** The smoothing divisor of the moving average of response times. */
     private static final int SMOOTHING = 4;
 
     private long usualNanos;
@@ -25,12 +25,12 @@ final class AppendBatching {
         this.gatherEndNanos = nowNanos;
     }
 
-    /** Entries were sent. */
+    /** Records that entries were sent. */
     void sent(long nowNanos) {
         gatherEndNanos = nowNanos + GATHER_NANOS;
     }
 
-    /** Entries were acknowledged {@code nanos} after they were sent. */
+    /** Records that entries were acknowledged {@code nanos} after they were sent. */
     void answered(long nanos) {
         usualNanos += (nanos - usualNanos) / SMOOTHING;
     }
@@ -45,7 +45,7 @@ final class AppendBatching {
         gatheredBlocks++;
     }
 
-    /** Whether blocks were gathered that may wait for more. The first block after a quiet time does not wait. */
+    /** Whether batched blocks may wait for more. The first block after an idle period does not wait. */
     boolean isGathering(long nowNanos) {
         return gatheredBlocks > 0
                 && gatheredBlocks < GATHER_BLOCKS
@@ -53,7 +53,7 @@ final class AppendBatching {
                 && nowNanos - gatherEndNanos < 0;
     }
 
-    /** What was gathered is needed now. */
+    /** Ends batching because the batched blocks are needed now. */
     void endGathering() {
         gatheredBytes = 0;
         gatheredBlocks = 0;

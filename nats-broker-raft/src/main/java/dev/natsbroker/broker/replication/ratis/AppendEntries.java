@@ -10,12 +10,12 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 
 /**
- * Entries of the leader for a follower; without any, a heartbeat.
+ * Raft's AppendEntries request; without entries, a heartbeat.
  *
- * @param call counts the requests, so that stale answers are known
+ * @param call numbers the requests, so that stale replies are detected
  * @param oldestCheckpoint the index of the oldest checkpoint among the members
  * @param previous the entry before the first one
- * @param acknowledged what the follower has told this leader that it has on disk
+ * @param acknowledged what the follower has reported to this leader as durable
  * @param isVoter false while the follower catches up before it is admitted
  */
 record AppendEntries(
@@ -38,7 +38,7 @@ record AppendEntries(
         return length;
     }
 
-    /** Its bytes, of which those of the entries' data are not copied. */
+    /** Encodes the request without copying the entries' data. */
     List<ByteBuffer> toParts() {
         ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
         head.putLong(term).putLong(call).putLong(committed).putLong(oldestCheckpoint);
@@ -73,7 +73,7 @@ record AppendEntries(
         }
         for (Entry entry : append.entries) {
             if (entry.tag() == Entry.MEMBERS) {
-                Protos.of(entry); // nonsense fails here, where it costs only the message
+                Protos.of(entry); // a malformed entry fails here, where only this message is lost
             }
         }
         return append;
@@ -90,7 +90,7 @@ record AppendEntries(
         return data;
     }
 
-    /** Always with a previous entry: without one Ratis would take its entry 0 for checked. */
+    /** Always sets a previous entry: without one, Ratis would treat its entry 0 as verified. */
     AppendEntriesRequestProto toProto(RaftRpcRequestProto address) {
         var proto = AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(address)

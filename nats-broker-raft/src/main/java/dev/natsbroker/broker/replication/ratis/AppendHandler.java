@@ -21,7 +21,7 @@ final class AppendHandler {
     private final Consumer<LogBase> restart;
     private long neededCheckpoint = -1;
 
-    /** @param restart starts the replica again with a log that goes on after the base */
+    /** @param restart restarts the replica with a log that continues after the base */
     AppendHandler(
             GroupContext group,
             RatisServer ratis,
@@ -37,7 +37,7 @@ final class AppendHandler {
         this.restart = restart;
     }
 
-    /** Whether {@code request} makes Ratis write no vote, drop no entry and end no election, all of which block. */
+    /** Whether Ratis can handle {@code request} without persisting a vote, truncating the log or ending an election, all of which block. */
     boolean isQuick(AppendEntries request) {
         return request.term() == ratis.info().getCurrentTerm()
                 && ratis.info().isFollower()
@@ -51,7 +51,7 @@ final class AppendHandler {
             progress.heard(request);
             group.isRemoved = false;
         }
-        long committed = group.events.committed(); // later it might be that of a later leader's log
+        long committed = group.events.committed(); // read now: later it might refer to a newer leader's log
         return ratis.appendEntries(request.toProto(wire.address(leader, wire.self())))
                 .thenAccept(reply -> {
                     AppendReply answer = AppendReply.of(
@@ -68,7 +68,7 @@ final class AppendHandler {
         }
     }
 
-    /** The leader has forgotten the entries up to {@code base}. The owner's checkpoints take the place of Raft's snapshots. */
+    /** Handles a leader that has compacted its log up to {@code base}. The owner's checkpoints replace Raft's snapshots. */
     void continueAfter(RaftPeerId leader, LogBase base) {
         boolean isStale =
                 base.index() <= group.events.committed() || store.logIndex().contains(base.mark());

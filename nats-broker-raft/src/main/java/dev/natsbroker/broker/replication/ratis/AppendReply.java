@@ -4,13 +4,13 @@ import java.nio.ByteBuffer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 
 /**
- * A follower's answer to an {@link AppendEntries}.
+ * A follower's reply to an {@link AppendEntries}.
  *
  * @param leaderTerm the term of the request
  * @param term the follower's term
- * @param fits whether the request has fitted its log
- * @param index if so, up to where its entries are on disk (-1 for a heartbeat); otherwise the entry to try next
- * @param committed up to where the follower's log is committed and on disk
+ * @param fits whether the request matched its log
+ * @param index if so, the index of its last durable entry (-1 for a heartbeat); otherwise the entry to try next
+ * @param committed the index up to which the follower's log is committed and durable
  * @param checkpoint the index of its owner's checkpoint
  */
 record AppendReply(long leaderTerm, long call, long term, boolean fits, long index, long committed, long checkpoint) {

@@ -11,18 +11,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Blocks as entries, and back. A large block takes several entries in a row. The tag of each says how many follow, and whether it is the
- * first; a block that its term did not see completed is skipped by everybody.
+ * Converts between blocks and log entries. A large block spans consecutive entries. Each entry's tag holds the number of parts that follow,
+ * and whether it is the first. All readers skip a block that was not completed within its term.
  */
 final class Blocks {
     private static final int CONTINUATION = 1;
 
-    /** Gives entries from {@code from} on; none if they are not at hand. */
+    /** Supplies the entries starting at {@code from}; none if they are not available. */
     interface Source {
         List<Entry> read(long from, long to, int bytesMax) throws IOException;
     }
 
-    /** What one entry holds of a block. */
+    /** The part of a block that one entry holds. */
     record Part(int tag, ByteBuffer data) {}
 
     private Blocks() {}
@@ -38,7 +38,7 @@ final class Blocks {
         return parts;
     }
 
-    /** See {@link ReplicatedLog#read}; null if {@code source} does not have the entries at hand. */
+    /** See {@link ReplicatedLog#read}; null if {@code source} cannot supply the entries. */
     static @Nullable CommittedBlocks read(Source source, LogPosition after, long committed, int bytesMax)
             throws IOException {
         Joiner joiner = new Joiner(after);

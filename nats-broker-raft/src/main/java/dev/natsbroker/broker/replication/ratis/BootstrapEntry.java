@@ -9,8 +9,9 @@ import java.util.List;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * Begins each founder's log with the entry that a leader of term 1 would write: the founders. Ratis does not count the vote of an empty log, in
- * case it was lost, so a founder that was away from the start could not help to elect a leader. A log that was lost belongs to another member.
+ * Starts the log of each initial member with the configuration entry that a leader of term 1 would write. Ratis ignores the vote of an empty
+ * log, in case the log was lost, so an initial member that was down from the start could not help to elect a leader. Here a server that loses
+ * its log becomes a different member.
  */
 final class BootstrapEntry {
 
@@ -18,7 +19,7 @@ final class BootstrapEntry {
 
     private BootstrapEntry() {}
 
-    /** Does nothing unless the log is a founder's, and empty. Waits for the device. */
+    /** Does nothing unless the log is empty and belongs to an initial member. Blocks on disk I/O. */
     static void write(LogStore store, Membership membership, RaftPeerId self) throws IOException {
         List<RaftPeerId> initialMembers = Peers.initialMembersOf(membership);
         if (store.logIndex().last().equals(LogPosition.START) && initialMembers.contains(self)) {
@@ -28,7 +29,7 @@ final class BootstrapEntry {
         }
     }
 
-    /** Whether the replica has neither voted nor heard of a leader. */
+    /** Whether the replica has neither voted nor seen a leader. */
     static boolean isUntouched(LogStore store) {
         return store.logIndex().last().equals(FIRST) && store.vote().equals(new Vote(FIRST.term(), ""));
     }

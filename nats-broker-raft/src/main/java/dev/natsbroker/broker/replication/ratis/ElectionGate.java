@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.replication.ratis;
 
 /**
- * Whether this replica may take part in an election now. Ratis holds the elections; a closed gate only keeps their packets back, as a
- * network may. Thread-safe.
+ * Decides whether this replica may take part in an election now. Ratis runs the elections; a closed gate only withholds their packets, as a
+ * network might. Thread-safe.
  */
 final class ElectionGate {
 
@@ -13,7 +13,7 @@ final class ElectionGate {
     private final long leaseEndNanos;
     private volatile boolean isSuspended;
 
-    /** @param mayHaveGrantedLease whether the replica may have answered a leader just before this start */
+    /** @param mayHaveGrantedLease whether the replica may have replied to a leader just before this start */
     ElectionGate(
             GroupContext group,
             RollbackDetector oldCopies,
@@ -27,7 +27,7 @@ final class ElectionGate {
         this.leaseEndNanos = System.nanoTime() + (mayHaveGrantedLease ? group.nanos(RatisSettings.LEASE_TICKS + 1) : 0);
     }
 
-    /** Once it has heard a leader, Ratis keeps that leader's lease by itself. */
+    /** Once it has heard from a leader, Ratis honors that leader's lease by itself. */
     boolean mayVote() {
         return oldCopies.hasHeardMembers() && (progress.hasHeardLeader() || System.nanoTime() - leaseEndNanos >= 0);
     }
@@ -36,7 +36,7 @@ final class ElectionGate {
         return group.isEligible && !group.isRemoved && !isSuspended && !syncer.isStalled() && mayVote();
     }
 
-    /** While it is suspended, this replica's requests for votes fail at once, so that it becomes a follower. */
+    /** While suspended, this replica's vote requests fail immediately, so that it becomes a follower. */
     void suspend(boolean suspends) {
         isSuspended = suspends;
     }

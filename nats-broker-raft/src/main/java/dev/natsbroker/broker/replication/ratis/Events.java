@@ -8,7 +8,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Tells the owner what happens, one event at a time, on the thread that has found it out. Thread-safe. */
+/** Notifies the owner of events, one at a time, on the thread that detects them. Thread-safe. */
 final class Events {
     private static final long NO_TERM = -1;
 
@@ -28,12 +28,12 @@ final class Events {
         return committed;
     }
 
-    /** Whether the owner was told that it leads {@code term}, and not yet that this is over. */
+    /** Whether the owner was notified that it leads {@code term}, and has not been deposed since. */
     boolean leads(long term) {
         return ledTerm == term;
     }
 
-    /** A block ends at {@code mark}. Called under the lock of Ratis, so that the term cannot end meanwhile. */
+    /** Records that a proposed block ends at {@code mark}. Called under Ratis's lock, so that the term cannot end meanwhile. */
     void proposed(LogPosition mark) {
         unconfirmed.add(mark);
     }
@@ -50,15 +50,15 @@ final class Events {
         });
     }
 
-    /** The log was set aside, and its successor has nothing yet. */
+    /** The log was set aside, and its replacement is still empty. */
     void logLost() {
         committed = LogPosition.START.index();
     }
 
     /**
-     * Tells the owner that it leads, unless the term is over.
+     * Notifies the owner that it leads, unless the term is over.
      *
-     * @param stillLeads asked while no other event can come between: Ratis changes its role before it calls {@link #deposed}
+     * @param stillLeads evaluated while no other event can intervene: Ratis changes its role before it calls {@link #deposed}
      */
     void leading(long term, BooleanSupplier stillLeads) {
         tell(() -> {
@@ -88,7 +88,7 @@ final class Events {
         lock.lock();
         try {
             event.run();
-        } catch (RuntimeException e) { // it would end a thread of Ratis without a word
+        } catch (RuntimeException e) { // it would silently terminate a Ratis thread
             failures.accept(e);
         } finally {
             lock.unlock();

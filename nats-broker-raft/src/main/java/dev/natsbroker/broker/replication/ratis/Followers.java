@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * A leader's appenders together: which of them send a block at once and which batch it, and what a majority of them has heard. Owned by the
- * worker; Ratis adds and removes the appenders, and any thread may ask for figures.
+ * The appenders of a leader. Decides which of them send a block immediately and which batch it, and tracks when a majority last responded.
+ * Owned by the worker; Ratis adds and removes the appenders, and any thread may read statistics.
  */
 final class Followers {
 
@@ -58,7 +58,7 @@ final class Followers {
                 .thenComparingInt(voter -> -voter.silentTicks()));
     }
 
-    /** Whether a voter has all but the latest entries on its disk, and answers within {@code nanos}. */
+    /** Whether a voter has all but the latest entries on disk, and responds within {@code nanos}. */
     boolean hasQuickVoter(long nanos) {
         long now = System.nanoTime();
         return voters().anyMatch(voter -> voter.matched() >= store.durable()
@@ -66,7 +66,7 @@ final class Followers {
                 && group.nanos(voter.silentTicks()) < nanos);
     }
 
-    /** Ratis has appended an entry of so many bytes. */
+    /** Called when Ratis has appended an entry of the given size. */
     void appended(long index, int bytes) {
         long now = System.nanoTime();
         for (PipelinedAppender appender : appenders) {
@@ -79,7 +79,7 @@ final class Followers {
         appenders.forEach(PipelinedAppender::sendIfDue);
     }
 
-    /** Whether the leader and the quicker followers are no majority. A wrong guess delays a commit until the next {@link #flush}. */
+    /** Whether the leader and the faster followers do not form a majority. A wrong guess delays a commit until the next {@link #flush}. */
     private boolean isNeededForCommit(PipelinedAppender appender, long now) {
         long own = appender.answerNanos(now);
         int quicker = 0;
@@ -97,7 +97,7 @@ final class Followers {
         }
     }
 
-    /** Whether a commit may be waiting for this server's own disk; if not, a follower's answer will wake Ratis. For any thread. */
+    /** Whether a commit may be waiting for this server's own disk; if not, a follower's reply will wake Ratis. For any thread. */
     boolean mayAwaitLeader() {
         boolean isAlone = true;
         boolean isAhead = false;
@@ -108,7 +108,7 @@ final class Followers {
         return isAlone || isAhead;
     }
 
-    /** Sends soon what was batched, and the news of a commit unless entries take it along. For any thread. */
+    /** Schedules sending the batched entries, and the commit index unless entries carry it. For any thread. */
     void flushSoon() {
         if (willFlush.compareAndSet(false, true)) {
             long committed = group.events.committed();
@@ -122,7 +122,7 @@ final class Followers {
         boolean hasAdvanced = group.events.committed() > committed;
         for (PipelinedAppender appender : appenders) {
             if (!hasAdvanced) {
-                appender.sendEntries(); // the log is quiet, or a quick follower has stopped
+                appender.sendEntries(); // the log is idle, or a fast follower has stopped
             }
             if (appender.sendIfDue()) {
                 appender.tellCommitted(committed);
@@ -157,12 +157,12 @@ final class Followers {
         }
     }
 
-    /** For how many ticks no majority has answered. A member that Ratis is just removing has no appender. */
+    /** The number of ticks since a majority responded. A member that Ratis is removing has no appender. */
     long majoritySilentTicks() {
         return leastOfMajority(PipelinedAppender::silentTicks, 0);
     }
 
-    /** How long ago the latest requests were sent that a majority has answered. For any thread. */
+    /** The time since the latest requests that a majority has acknowledged were sent. For any thread. */
     long majorityHeardNanosAgo() {
         return leastOfMajority(PipelinedAppender::heardNanosAgo, Long.MAX_VALUE);
     }

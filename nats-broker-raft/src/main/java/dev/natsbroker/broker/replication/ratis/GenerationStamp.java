@@ -3,7 +3,7 @@ package dev.natsbroker.broker.replication.ratis;
 import java.nio.ByteBuffer;
 
 /**
- * What a packet says of generations, for the {@link RollbackDetector}.
+ * The generations carried in a packet, for the {@link RollbackDetector}.
  *
  * @param sender the generation of the sender
  * @param receiver the highest generation that the sender remembers of the receiver
@@ -18,7 +18,7 @@ record GenerationStamp(long sender, long receiver) {
         bytes.putLong(sender).putLong(receiver).putLong(seal());
     }
 
-    /** A stamp can make a replica give up its log, so stray bytes must not pass for one. */
+    /** A stamp can make a replica discard its log, so stray bytes must not be accepted as one. */
     static GenerationStamp read(ByteBuffer bytes) {
         GenerationStamp stamp = new GenerationStamp(bytes.getLong(), bytes.getLong());
         if (bytes.getLong() != stamp.seal()) {

@@ -12,7 +12,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** This server's place in a group: what outlasts the nodes of its replica, above all what the owner has asked for. Thread-safe. */
+/** This server's state in a group that outlives the individual nodes of its replica, mainly what the owner has requested. Thread-safe. */
 final class GroupContext {
 
     /** See {@link ReplicatedLog#members}. */
@@ -23,7 +23,7 @@ final class GroupContext {
     final Events events;
     final String topic;
 
-    /** Owns the node. Waits for the device only for votes and for followers that are far behind. */
+    /** Owns the node. Blocks on disk I/O only for votes and for followers that are far behind. */
     final ReplicaExecutor worker;
 
     /** Reads and deletes old entries, and writes generations. */
@@ -32,7 +32,7 @@ final class GroupContext {
     volatile Roster livePeers;
     volatile boolean isEligible;
 
-    /** Whether a leader has said that this replica is no member, and none has sent it anything since. */
+    /** Whether a leader has reported that this replica is not a member, and no leader has sent it anything since. */
     volatile boolean isRemoved;
 
     private final AtomicReference<LogPosition> checkpoint;
@@ -42,7 +42,7 @@ final class GroupContext {
         this.host = host;
         this.membership = membership;
         this.events =
-                new Events(listener, e -> warnRarely("failed to pass on an event: " + e + ". Please report this"));
+                new Events(listener, e -> warnRarely("failed to deliver an event: " + e + ". Please report this"));
         this.topic = "raft-" + membership.group();
         this.livePeers = new Roster(Set.copyOf(membership.initialMembers().keySet()), Set.of());
         this.checkpoint = new AtomicReference<>(membership.checkpoint());
@@ -73,12 +73,12 @@ final class GroupContext {
         checkpoint.updateAndGet(before -> mark.index() > before.index() ? mark : before);
     }
 
-    /** Up to which index the owner needs the log no more. */
+    /** The index up to which the owner no longer needs the log. */
     long dispensable() {
         return Math.min(checkpoint().index(), events.committed());
     }
 
-    /** A line about this group. */
+    /** Formats a log message about this group. */
     String line(String text) {
         return "JetStream cluster group '" + membership.group() + "' " + text;
     }

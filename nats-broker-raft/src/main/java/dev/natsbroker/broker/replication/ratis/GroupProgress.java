@@ -2,10 +2,10 @@ package dev.natsbroker.broker.replication.ratis;
 
 import dev.natsbroker.broker.replication.LogPosition;
 
-/** What a replica has heard of the rest of its group. The worker writes it; any thread reads. */
+/** A replica's view of the progress of its group. Written by the worker; any thread reads. */
 final class GroupProgress {
 
-    /** Ticks are counted, not time, so that a process that was paused reads its messages before it misses its leader. */
+    /** Counted in ticks, not time, so that a process that was paused reads its messages before it considers its leader lost. */
     private static final int LEADER_SILENT_TICKS = RatisSettings.ELECTION_TICKS_MAX + 1;
 
     private volatile long committedAtLeader = LogPosition.START.index();
@@ -25,7 +25,7 @@ final class GroupProgress {
         silentTicks = Math.min(ticks + 1, LEADER_SILENT_TICKS);
     }
 
-    /** Whether any leader was heard since the start. */
+    /** Whether any leader has made contact since the start. */
     boolean hasHeardLeader() {
         return hasHeardLeader;
     }
@@ -34,7 +34,7 @@ final class GroupProgress {
         return hasHeardLeader && silentTicks < LEADER_SILENT_TICKS;
     }
 
-    /** What a leader has said last; a follower that is far behind has much less. */
+    /** The latest commit index reported by a leader; that of a lagging follower is much lower. */
     long committedAtLeader() {
         return committedAtLeader;
     }

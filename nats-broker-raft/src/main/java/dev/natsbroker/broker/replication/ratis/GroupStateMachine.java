@@ -21,7 +21,7 @@ final class GroupStateMachine extends BaseStateMachine {
         this.onLeaderReady = onLeaderReady;
     }
 
-    /** A write knows no term by itself, so one that was meant for an earlier term is rejected here. */
+    /** Rejects a write that was proposed in an earlier term, because Ratis's writes carry no term. */
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) throws IOException {
         if (transaction.getClientRequest().getMessage() instanceof Proposals.Write write
@@ -44,7 +44,7 @@ final class GroupStateMachine extends BaseStateMachine {
         onLeaderReady.run();
     }
 
-    /** At once, before another leader's entries can be committed in the places of unconfirmed blocks. */
+    /** Notifies immediately, before another leader's entries can be committed at the indexes of unconfirmed blocks. */
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
         events.deposed();

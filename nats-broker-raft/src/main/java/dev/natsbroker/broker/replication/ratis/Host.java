@@ -4,5 +4,5 @@ import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.replication.OperatorLog;
 import dev.natsbroker.broker.replication.PeerNetwork;
 
-/** The server that replicas live on. */
+/** The server that hosts the replicas. */
 record Host(String name, PeerNetwork network, OperatorLog log, Tuning tuning, Disk disk) {}

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/** Tells the owner when it leads, and asks Ratis to pass the leadership on when this replica should not keep it. Owned by the worker. */
+/** Notifies the owner when it leads, and has Ratis transfer the leadership when this replica should not keep it. Owned by the worker. */
 final class LeaderRole {
 
     private static final int QUORUM_TICKS = 15;
@@ -15,10 +15,10 @@ final class LeaderRole {
     private static final int RESIGN_TICKS = 6;
     private static final int ALIVE_TICKS = 10;
 
-    /** A successor waits for so long for the last blocks to be confirmed here, or else their outcome would be unknown to the owner. */
+    /** How long a leadership transfer waits for the last blocks to be confirmed here; otherwise the owner would not learn their outcome. */
     private static final int CONFIRM_TICKS = 2;
 
-    /** Where all disks are slow, nothing is won by another leader. */
+    /** If all disks are slow, another leader would not help. */
     private static final int QUICK_ANSWER_TICKS = 5;
 
     private final GroupContext group;
@@ -55,7 +55,7 @@ final class LeaderRole {
                 resign();
             }
         } else if (followers.majoritySilentTicks() >= QUORUM_TICKS) {
-            stepDown(); // Ratis checks only while it is idle, and a minority that answers keeps it busy
+            stepDown(); // Ratis checks only while it is idle, and a minority that responds keeps it busy
         } else if (syncer.isStalled() && followers.hasQuickVoter(group.nanos(QUICK_ANSWER_TICKS))) {
             resign();
         } else if (!isAnnounced && ratis.info().isLeaderReady()) {
@@ -68,7 +68,7 @@ final class LeaderRole {
         return ratis.info().isLeader() && ratis.info().getCurrentTerm() == term;
     }
 
-    /** Passes the leadership to the follower that is furthest, which saves an election timeout, or else steps down. */
+    /** Transfers the leadership to the most up-to-date follower, which saves an election timeout, or else steps down. */
     void resign() throws IOException {
         if (!leaving.isDone()) {
             return;
@@ -106,11 +106,11 @@ final class LeaderRole {
         }
         PipelinedAppender successor = followers.voterOn(server).orElse(null);
         if (successor == null || successor.silentTicks() >= ALIVE_TICKS) {
-            return CompletableFuture.failedFuture(rejection(server, "that server is no voter, or does not answer"));
+            return CompletableFuture.failedFuture(rejection(server, "that server is not a voter, or does not respond"));
         }
         return ratis.transferLeadership(successor.id(), group.nanos(TRANSFER_TICKS))
                 .exceptionally(failure -> {
-                    throw rejection(server, "that server did not take over, or the members are changing");
+                    throw rejection(server, "that server did not take over, or a membership change is in progress");
                 });
     }
 
@@ -118,7 +118,7 @@ final class LeaderRole {
         return new IllegalStateException(group.line("was not handed over to '" + server + "': " + reason));
     }
 
-    /** Sends Ratis's request to a successor. For any thread. */
+    /** Sends Ratis's start-election request to the successor. For any thread. */
     void sendTakeOver(StartLeaderElectionRequestProto request) {
         long deadline = System.nanoTime() + group.nanos(CONFIRM_TICKS);
         tasks.execute(() -> sendWhenConfirmed(request, deadline));

@@ -20,8 +20,8 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 
 /**
- * Copies a closed log into the directory of a new group, see {@link Consensus#continueLog}. Raft has no way to change members without a majority,
- * so this writes the entry that names the only member, in a term of its own. Waits for the device.
+ * Copies a closed log into the directory of a new group, see {@link Consensus#continueLog}. Raft has no way to change members without a
+ * majority, so this writes a configuration entry with a single member, in a term of its own. Blocks on disk I/O.
  *
  * @param server the name of this server
  */
@@ -39,7 +39,7 @@ record LogContinuation(Disk disk, String server, int segmentBytes) {
                 if (from.logIndex().contains(earlier.checkpoint())
                         || from.logIndex().base().index() > earlier.checkpoint().index()) {
                     copyEntries(from, to);
-                } else if (isSole) { // the checkpoint came from another replica, and the log has not followed yet
+                } else if (isSole) { // the checkpoint came from another replica, and the log has not caught up yet
                     to.restartAfter(new LogBase(earlier.checkpoint(), soleMember(to, earlier.checkpoint())));
                 }
                 finish(to, from.vote().term(), isSole);

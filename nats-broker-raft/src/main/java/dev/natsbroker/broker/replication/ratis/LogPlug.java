@@ -5,7 +5,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 
-/** Gives Ratis another log, and that log the callbacks that Ratis's own would get. Thread-safe. */
+/** Plugs a custom log into Ratis, and gives it the callbacks that Ratis's own log would get. Thread-safe. */
 final class LogPlug {
 
     private final RaftServer.Division division;
@@ -16,23 +16,23 @@ final class LogPlug {
         this.state = PrivateMember.STATE.get(division);
     }
 
-    /** Before the start: Ratis makes its log and storage when it first needs them, and finds them made. */
+    /** Must be called before the start: Ratis creates its log and storage lazily, and then finds these in place. */
     void install(RaftLog log, RaftStorage storage) {
         PrivateMember.MEMOIZED_VALUE.set(PrivateMember.LOG.get(state), log);
         PrivateMember.MEMOIZED_VALUE.set(PrivateMember.STORAGE.get(state), storage);
     }
 
-    /** The log has an entry that names the members. */
+    /** Reports a configuration entry in the log. */
     void addConfiguration(Entry members) {
         PrivateMember.ADD_CONFIGURATION.call(state, Protos.of(members));
     }
 
-    /** The log has no entries from {@code index} on. */
+    /** Reports that the log was truncated from {@code index} on. */
     void dropConfigurations(long index) {
         PrivateMember.DROP_CONFIGURATIONS.call(state, index);
     }
 
-    /** More of the log is durable, so that a leader may commit more. */
+    /** Reports that more of the log is durable, so that a leader may advance its commit index. */
     void flushed() {
         PrivateMember.LOG_FLUSHED.call(division);
     }

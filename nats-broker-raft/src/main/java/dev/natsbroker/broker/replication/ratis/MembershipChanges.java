@@ -7,11 +7,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/** Asks Ratis to change the members as the owner wishes, one server at a time. Owned by the worker. */
+/** Has Ratis carry out the membership changes that the owner requests, one server at a time. Owned by the worker. */
 final class MembershipChanges {
     private static final int ASK_TICKS = 3;
 
-    /** A member is replaced only when it has been silent for so long: otherwise two servers with one name would take turns. */
+    /** A member is replaced only after this much silence; otherwise two servers with the same name would keep replacing each other. */
     private static final int GONE_TICKS = 8;
 
     private static final int RIVAL_REQUESTS = 10;
@@ -38,7 +38,7 @@ final class MembershipChanges {
         if (mayChange()) {
             removeOne();
         } else if (ticks++ % ASK_TICKS == 0 && !hasLeader) {
-            wire.askToJoin(); // also as a member: it may have been removed or replaced while it was away
+            wire.askToJoin(); // even as a member: it may have been removed or replaced while it was offline
         }
     }
 
@@ -55,7 +55,7 @@ final class MembershipChanges {
             rivalRequests = 0;
             change(Stream.concat(membersWithout(server), Stream.of(newcomer)), "has admitted server '" + server + "'");
         } else if (++rivalRequests >= RIVAL_REQUESTS) {
-            group.warnRarely("refuses a second server named '" + server + "': give each server its own server_name");
+            group.warnRarely("rejects a second server named '" + server + "': give each server its own server_name");
         }
     }
 
@@ -80,7 +80,7 @@ final class MembershipChanges {
         }
     }
 
-    /** A change needs a majority of the present members. Begun without one, it would only leave a joint configuration that nobody can end. */
+    /** A change needs a majority of the current members. Without one, it would only leave a joint configuration that cannot be completed. */
     private boolean mayChange() {
         return ratis.info().isLeaderReady() && change.isDone() && followers.majoritySilentTicks() < GONE_TICKS;
     }
@@ -89,7 +89,7 @@ final class MembershipChanges {
         return ratis.members().stream().filter(id -> !Peers.serverOf(id).equals(server));
     }
 
-    /** A change that fails is asked for again. */
+    /** A failed change is retried. */
     private void change(Stream<RaftPeerId> members, String news) throws IOException {
         change = ratis.changeMembers(members.toList()).thenRun(() -> group.log(Level.INFO, news));
     }

@@ -14,8 +14,8 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * The metrics without which Ratis does not start. Its own would register dozens of JMX beans for each group and time each request, for nobody.
- * Public only because Ratis finds it as a service.
+ * No-op metrics, since Ratis does not start without an implementation. Its own would register dozens of unused JMX beans for each group and
+ * time each request. Public only because Ratis loads it as a service.
  */
 public final class NoMetrics extends MetricRegistries {
 

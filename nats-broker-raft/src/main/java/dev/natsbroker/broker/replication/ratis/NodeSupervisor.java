@@ -17,7 +17,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a node running: opens the log, sets a damaged one aside, and tries again after a failure. Owned by the worker; any thread may ask. */
+/** Keeps a node running: opens the log, sets a damaged one aside, and retries after a failure. Owned by the worker; any thread may query it. */
 final class NodeSupervisor implements RaftNode.Owner {
     private static final int RETRY_TICKS_MIN = 10;
     private static final int RETRY_TICKS_MAX = 300;
@@ -47,7 +47,7 @@ final class NodeSupervisor implements RaftNode.Owner {
         return node;
     }
 
-    /** The log that was opened last, which can be read even while the replica is out. */
+    /** The most recently opened log, which can be read even while the replica is out of service. */
     @Nullable
     LogStore store() {
         return store;
@@ -69,7 +69,7 @@ final class NodeSupervisor implements RaftNode.Owner {
                 GroupStatus.Stored.NOTHING);
     }
 
-    /** A full disk does not keep a server from starting. */
+    /** A full disk does not prevent a server from starting. */
     void open() throws IOException {
         try {
             start();
@@ -163,7 +163,7 @@ final class NodeSupervisor implements RaftNode.Owner {
         retryAfter(cause instanceof DamagedLogException ? 1 : retryTicks);
     }
 
-    /** Even deleting a stream needs room in the log, so what is only kept for others goes. */
+    /** Discards the log tail that is retained only for other members, because even deleting a stream needs space in the log. */
     private void giveUpTail() {
         LogStore full = store;
         if (full == null) {
@@ -173,7 +173,7 @@ final class NodeSupervisor implements RaftNode.Owner {
             store = reopened;
             reopened.forget(group.dispensable(), 0);
         } catch (IOException e) {
-            group.log(Level.DEBUG, "could not shorten its log: " + e);
+            group.log(Level.DEBUG, "could not compact its log: " + e);
         }
     }
 
@@ -182,7 +182,7 @@ final class NodeSupervisor implements RaftNode.Owner {
                 ? "Free some space"
                 : cause instanceof IOException ? "Check the disk" : "Please report this";
         String line = group.line(
-                "goes on without this server: " + cause + ". " + advice + "; the server tries again by itself");
+                "continues without this server: " + cause + ". " + advice + "; the server retries automatically");
         if (problem == null) {
             group.host.log().write(Level.ERROR, line);
         }

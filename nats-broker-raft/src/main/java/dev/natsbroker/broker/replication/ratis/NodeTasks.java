@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Runs the tasks of one {@link RaftNode} until it stops. A task that fails ends the node. Thread-safe. */
+/** Runs the tasks of one {@link RaftNode} until it stops. A task that fails stops the node. Thread-safe. */
 final class NodeTasks {
 
     interface Task {
@@ -18,7 +18,7 @@ final class NodeTasks {
     private final Consumer<Throwable> failures;
     private final AtomicBoolean isRunning = new AtomicBoolean(true);
 
-    /** @param failures gets the first failure, on the worker */
+    /** @param failures receives the first failure, on the worker */
     NodeTasks(ReplicaExecutor worker, Executor background, Consumer<Throwable> failures) {
         this.worker = worker;
         this.background = background;
@@ -38,7 +38,7 @@ final class NodeTasks {
         worker.schedule(() -> run(task), nanos);
     }
 
-    /** For a task that waits for the device and needs nothing that the worker owns. */
+    /** Runs a task that blocks on disk I/O and needs no state that the worker owns. */
     void inBackground(Task task) {
         background.execute(() -> run(task));
     }
@@ -53,7 +53,7 @@ final class NodeTasks {
         }
     }
 
-    /** From now on the node answers nobody. */
+    /** Marks the node as failed; it no longer responds. */
     void fail(Throwable cause) {
         if (stop()) {
             worker.execute(() -> failures.accept(cause));

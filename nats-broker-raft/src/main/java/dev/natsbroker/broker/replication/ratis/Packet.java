@@ -7,8 +7,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 /**
  * A message between two members.
  *
- * @param to the member that is meant: another incarnation on the same server must not answer for it
- * @param body what follows the head
+ * @param to the addressee: another incarnation on the same server must not respond in its place
+ * @param body what follows the header
  */
 record Packet(Kind kind, RaftPeerId from, RaftPeerId to, GenerationStamp stamp, ByteBuffer body) {
 
@@ -18,15 +18,15 @@ record Packet(Kind kind, RaftPeerId from, RaftPeerId to, GenerationStamp stamp, 
         APPEND,
         /** An {@link AppendReply}. */
         APPENDED,
-        /** Ratis's request for a vote. */
+        /** Ratis's RequestVote request. */
         VOTE,
-        /** Its answer. */
+        /** The reply to a vote request. */
         VOTED,
-        /** Ratis's request to stand for an election at once. */
+        /** Ratis's request to start an election immediately. */
         TAKE_OVER,
-        /** The {@link Base} after which the leader can go on. */
+        /** The {@code LogBase} after which the leader can continue. */
         BASE,
-        /** To everybody: the sender asks to be admitted. */
+        /** Broadcast: the sender requests admission. */
         JOIN,
         /** Nothing but the {@link GenerationStamp}. */
         GENERATION;
@@ -38,7 +38,7 @@ record Packet(Kind kind, RaftPeerId from, RaftPeerId to, GenerationStamp stamp, 
 
     private static final Kind[] KINDS = Kind.values();
 
-    /** What stands before the body. */
+    /** Encodes the header that precedes the body. */
     static byte[] head(Kind kind, RaftPeerId from, RaftPeerId to, GenerationStamp stamp) {
         ByteString sender = from.toByteString();
         ByteString receiver = to.toByteString();

@@ -10,7 +10,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/** Reads the packets of other members on the network's thread, and has the worker deal with them. */
+/** Parses the packets of other members on the network's thread, and dispatches them to the worker. */
 record PacketReceiver(
         GroupContext group,
         NodeTasks tasks,
@@ -41,7 +41,7 @@ record PacketReceiver(
         }
     }
 
-    /** A ballot that comes too early is dropped: the candidate asks again. */
+    /** A vote request that arrives too early is dropped: the candidate retries. */
     private boolean accept(Packet packet) throws DamagedLogException {
         if (!packet.to().equals(ratis.self())) {
             return false;
@@ -64,7 +64,7 @@ record PacketReceiver(
                 var request = RequestVoteRequestProto.parseFrom(body);
                 passToRatis(from, () -> voter.vote(from, request));
             }
-            // Not by way of the worker, which may be waiting for the end of the election.
+            // Bypasses the worker, which may be waiting for the end of the election.
             case VOTED -> voteRequests.replied(RequestVoteReplyProto.parseFrom(body));
             case TAKE_OVER -> {
                 var request = StartLeaderElectionRequestProto.parseFrom(body);
@@ -75,7 +75,7 @@ record PacketReceiver(
                 tasks.execute(() -> appends.continueAfter(from, base));
             }
             case JOIN -> {
-                oldCopies.tell(from); // a member that has just started waits for that
+                oldCopies.tell(from); // a member that has just started waits for this stamp
                 tasks.execute(() -> changes.asked(from));
             }
             case GENERATION -> {}
@@ -91,7 +91,7 @@ record PacketReceiver(
         });
     }
 
-    /** A request that Ratis rejects must not end the node. A failure of the disk has done so already. */
+    /** A request that Ratis rejects must not stop the node. A disk failure has already done so. */
     private void passToRatis(RaftPeerId from, NodeTasks.Task request) {
         tasks.execute(() -> {
             try {

@@ -17,7 +17,7 @@ record PacketSender(
         RaftPeerId self,
         Function<RaftPeerId, GenerationStamp> stamps) {
 
-    /** @param body is not copied, so nobody may change it */
+    /** @param body not copied, so it must not be changed */
     void send(Packet.Kind kind, RaftPeerId to, List<ByteBuffer> body) {
         List<ByteBuffer> parts = new ArrayList<>(1 + body.size());
         parts.add(ByteBuffer.wrap(Packet.head(kind, self, to, stamps.apply(to))));
@@ -33,7 +33,7 @@ record PacketSender(
         network.broadcast(topic, Packet.head(Packet.Kind.JOIN, self, self, GenerationStamp.NONE));
     }
 
-    /** The head of a request as Ratis wants it. */
+    /** The request header that Ratis expects. */
     RaftRpcRequestProto address(RaftPeerId from, RaftPeerId to) {
         return RaftRpcRequestProto.newBuilder()
                 .setRaftGroupId(group)

@@ -21,10 +21,10 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
-/** What Ratis asks of a transport. Entries and checkpoints are the business of each {@link PipelinedAppender}. Thread-safe. */
+/** The transport interfaces that Ratis requires. Entries and checkpoints are handled by each {@link PipelinedAppender}. Thread-safe. */
 final class PeerRpc implements ServerFactory, RaftServerRpc {
 
-    /** Reaches the other members. Called by the threads of Ratis, once it is started. */
+    /** Sends to the other members. Called by the threads of Ratis, once it is started. */
     interface Sender {
 
         LogAppender newAppender(LeaderState leader, FollowerInfo follower);
@@ -77,7 +77,7 @@ final class PeerRpc implements ServerFactory, RaftServerRpc {
         return StartLeaderElectionReplyProto.getDefaultInstance();
     }
 
-    /** Only shown, never bound or dialled. */
+    /** Only displayed, never bound or dialed. */
     @Override
     public InetSocketAddress getInetSocketAddress() {
         return new InetSocketAddress(0);

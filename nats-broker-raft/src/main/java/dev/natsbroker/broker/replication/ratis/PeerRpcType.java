@@ -4,7 +4,7 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 
-/** The transport over the peer network. Public only because Ratis makes it by its name. */
+/** The transport over the peer network. Public only because Ratis instantiates it by class name. */
 public final class PeerRpcType implements RpcType {
     private static final String FACTORY = "factory";
 

@@ -11,7 +11,10 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/** A member is a server in one incarnation: a server that has lost its log comes back as another member, which has promised nothing. */
+/**
+ * Member ids. A member is one incarnation of a server: a server that has lost its log returns as a different member, with no votes or
+ * acknowledgments to honor.
+ */
 final class Peers {
     private static final char SEPARATOR = '/';
 

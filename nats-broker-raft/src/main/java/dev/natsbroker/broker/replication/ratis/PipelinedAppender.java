@@ -17,13 +17,13 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 
 /**
- * The log appender of this transport. It sends a leader's entries to one follower without waiting for answers, as long as a window has room,
- * and reports the answers to Ratis. After a loss it probes with heartbeats until it knows where the follower's log fits. Owned by the worker;
- * Ratis starts and stops it, and any thread may ask for figures.
+ * The log appender of this transport. It pipelines a leader's entries to one follower as long as the in-flight window has capacity, and
+ * reports the replies to Ratis. After a loss it probes with heartbeats until it finds where the follower's log matches. Owned by the worker;
+ * Ratis starts and stops it, and any thread may read statistics.
  */
 final class PipelinedAppender extends ThreadlessAppender {
 
-    /** What the appenders of a node have in common. */
+    /** The collaborators that the appenders of a node share. */
     record Parts(
             GroupContext group,
             NodeTasks tasks,
@@ -33,7 +33,7 @@ final class PipelinedAppender extends ThreadlessAppender {
             GroupProgress progress,
             Followers followers) {}
 
-    /** A call is numbered by the time since then, so that its answer says when it was sent. */
+    /** Call ids are the time since this epoch, so that a reply reveals when its request was sent. */
     private static final long CALL_EPOCH_NANOS = System.nanoTime();
 
     private static final int HEARTBEAT_TICKS = 2;
@@ -82,7 +82,7 @@ final class PipelinedAppender extends ThreadlessAppender {
         this.term = ratis.info().getCurrentTerm();
         this.next = follower.getNextIndex();
         this.isProbing = leader.isFollowerBootstrapping(follower);
-        follower.setAttemptedToInstallSnapshot(); // Ratis admits nobody before
+        follower.setAttemptedToInstallSnapshot(); // Ratis admits no member before this is set
     }
 
     @Override
@@ -119,7 +119,7 @@ final class PipelinedAppender extends ThreadlessAppender {
         return follower.getMatchIndex();
     }
 
-    /** Up to which index the follower needs no log, neither for its own nor for its state. */
+    /** The index up to which the follower needs no entries, either for its log or for its state. */
     long checkpoint() {
         return Math.min(checkpoint, matched());
     }
@@ -128,7 +128,7 @@ final class PipelinedAppender extends ThreadlessAppender {
         return silentTicks;
     }
 
-    /** How long ago the latest request was sent that the follower has answered. It grants no pre-vote for some time after that. */
+    /** The time since the latest request that the follower has acknowledged was sent. It grants no pre-vote for some time after that. */
     long heardNanosAgo() {
         long call = answeredCall;
         return call == 0 ? Long.MAX_VALUE : System.nanoTime() - CALL_EPOCH_NANOS - call;
@@ -159,12 +159,12 @@ final class PipelinedAppender extends ThreadlessAppender {
         if (++idleTicks >= HEARTBEAT_TICKS || isProbing) {
             sendHeartbeat();
         }
-        if (!isVoter()) { // a busy Ratis would never look whether the newcomer has gone
+        if (!isVoter()) { // a busy Ratis would never check whether the joining member is gone
             getLeaderState().onFollowerSuccessAppendEntries(follower);
         }
     }
 
-    /** How long the follower is expected to take for an answer. */
+    /** The follower's expected response time. */
     long answerNanos(long nowNanos) {
         if (isProbing || !isVoter()) {
             return Long.MAX_VALUE;
@@ -173,7 +173,7 @@ final class PipelinedAppender extends ThreadlessAppender {
         return Math.max(batching.usualNanos(), oldest == null ? 0 : nowNanos - oldest.nanos());
     }
 
-    /** Notes a new block that no commit needs this follower for. One that is catching up is not slowed down. */
+    /** Batches a new block whose commit does not depend on this follower. A follower that is catching up is not delayed. */
     void gather(long firstIndex, int bytes) {
         if (next == firstIndex || isGathering()) {
             batching.gather(bytes);
@@ -184,7 +184,7 @@ final class PipelinedAppender extends ThreadlessAppender {
         return batching.isGathering(System.nanoTime());
     }
 
-    /** Sends entries unless they are being gathered; returns false if they are. */
+    /** Sends entries unless they are being batched; returns false if they are. */
     boolean sendIfDue() {
         if (isGathering()) {
             return false;
@@ -193,7 +193,7 @@ final class PipelinedAppender extends ThreadlessAppender {
         return true;
     }
 
-    /** Sends what the window has room for. Never waits for the device. */
+    /** Sends as much as the window allows. Never blocks on disk I/O. */
     void sendEntries() {
         batching.endGathering();
         for (LogIndex log = store.logIndex(); maySend(log); ) {
@@ -227,8 +227,8 @@ final class PipelinedAppender extends ThreadlessAppender {
     }
 
     /**
-     * Of two members, the one that is being removed stands for nothing once it has that entry. If the leader lost the entry in a crash, it would
-     * not get that member's vote either.
+     * In a group of two, the member being removed no longer stands for election once it has that entry. If the leader lost the entry in a
+     * crash, it would not get that member's vote either.
      */
     private long lastToSend(LogIndex log) {
         Long unsynced = log.members().higherKey(store.durable());
@@ -237,7 +237,7 @@ final class PipelinedAppender extends ThreadlessAppender {
                 : log.last().index();
     }
 
-    /** On a slow line a full window would delay each answer for longer than the lease that it renews. */
+    /** On a slow link a full window would delay each reply for longer than the lease that it renews. */
     private boolean isCongested() {
         Sent oldest = unanswered.peek();
         return oldest != null && System.nanoTime() - oldest.nanos() > group.nanos(RatisSettings.LEASE_TICKS);
@@ -251,14 +251,14 @@ final class PipelinedAppender extends ThreadlessAppender {
         next = sent.last() + 1;
     }
 
-    /** Tells of a commit up to {@code index}, unless entries have taken the news along. */
+    /** Sends the commit up to {@code index}, unless entries have already carried it. */
     void tellCommitted(long index) {
         if (!isProbing && toldCommitted < Math.min(index, matched())) {
             sendHeartbeat();
         }
     }
 
-    /** Tells of the present commit as soon as the follower has its entries. */
+    /** Sends the current commit index as soon as the follower has the entries. */
     void hurry() {
         awaitedCommit = group.events.committed();
         sendEntries();
@@ -280,7 +280,7 @@ final class PipelinedAppender extends ThreadlessAppender {
         AppendEntries request = new AppendEntries(
                 term, nextCall(), committed, progress.oldestCheckpoint(), previous, acknowledged, isVoter(), entries);
         wire.send(Packet.Kind.APPEND, id(), request.toParts());
-        // A follower takes a commit only as far as it has the entries on disk.
+        // A follower advances its commit index only up to its durable entries.
         toldCommitted = Math.min(committed, entries.isEmpty() ? matched() : previous.index() + entries.size());
         idleTicks = 0;
         return request.length();
@@ -309,7 +309,7 @@ final class PipelinedAppender extends ThreadlessAppender {
         tellCommitted(awaitedCommit);
     }
 
-    /** Ratis ignores the term of a server that is being admitted, which would then reject this leader for ever. */
+    /** Ratis ignores the term of a server that is being admitted, which would then reject this leader forever. */
     private void followerHasTerm(long higherTerm) throws IOException {
         if (!onFollowerTerm(higherTerm) && isRunning) {
             ratis.transferLeadership(null, group.nanos(REPEAT_TICKS));

@@ -11,12 +11,12 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of Ratis that are used although they are not public. Either they plug our log in, for which Ratis has no API, or they get round
- * a fault that {@code RatisFaultsTest} demonstrates. All are looked up before a replica starts, so a version without one fails every test.
+ * The non-public members of Ratis that are accessed by reflection. They either plug in our log, for which Ratis has no API, or work around a
+ * bug that {@code RatisFaultsTest} demonstrates. All are looked up before a replica starts, so a version that lacks one fails every test.
  */
 enum PrivateMember {
 
-    // Where Ratis keeps its log and its storage, each made on first use.
+    // The holder of Ratis's log and storage, each created lazily.
     STATE("server.impl.RaftServerImpl", "state"),
     LOG("server.impl.ServerState", "log"),
     STORAGE("server.impl.ServerState", "raftStorage"),
@@ -27,7 +27,7 @@ enum PrivateMember {
     DROP_CONFIGURATIONS("server.impl.ServerState", "truncate", List.of(long.class)),
     LOG_FLUSHED("server.impl.RaftServerImpl", "submitUpdateCommitEvent", List.of()),
 
-    // For its faults alone.
+    // Needed only to work around its bugs.
     START_AS_PEER("server.impl.RaftServerImpl", "startAsPeer", List.of(RaftPeerRole.class)),
     ROLE("server.impl.RaftServerImpl", "role"),
     FOLLOWER_STATE("server.impl.RoleInfo", "followerState"),
@@ -92,6 +92,6 @@ enum PrivateMember {
 
     private static IllegalStateException unfit(ReflectiveOperationException cause) {
         return new IllegalStateException(
-                "The Apache Ratis on the class path does not fit (" + cause + "): use version 3.3.0", cause);
+                "The Apache Ratis on the class path is incompatible (" + cause + "): use version 3.3.0", cause);
     }
 }

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.replication.ratis;
 import dev.natsbroker.broker.replication.LogPosition;
 import java.util.List;
 
-/** A block that the owner has proposed in a term, and how much of it the log has. Used by one thread at a time. */
+/** A block that the owner has proposed in a term, and how much of it has been appended. Used by one thread at a time. */
 final class Proposal {
 
     private final long term;
@@ -32,10 +32,10 @@ final class Proposal {
         return parts.get(appended);
     }
 
-    /** Notes that the next part is appended at {@code index}, or else returns false and begins with the first part again. */
+    /** Records that the next part is appended at {@code index}, or else returns false and restarts from the first part. */
     boolean admitAt(long index) {
         if (appended > 0 && index != lastIndex + 1) {
-            appended = 0; // a configuration has come in between, so readers skip the earlier parts
+            appended = 0; // a configuration entry has intervened, so readers skip the earlier parts
             return false;
         }
         lastIndex = index;
@@ -43,7 +43,7 @@ final class Proposal {
         return true;
     }
 
-    /** Where the latest part stands. */
+    /** The position of the latest part. */
     LogPosition lastMark() {
         return new LogPosition(term, lastIndex);
     }

@@ -13,8 +13,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * Writes the owner's blocks to Ratis, in their order. What Ratis rejects while it transfers the leadership waits, and is written if the
- * transfer fails. Owned by the worker.
+ * Writes the owner's blocks to Ratis in order. Blocks that Ratis rejects during a leadership transfer are queued, and written if the transfer
+ * fails. Owned by the worker.
  */
 final class Proposals {
 
@@ -83,7 +83,7 @@ final class Proposals {
     /**
      * A part of a block, as the message of a write.
      *
-     * @param admission asked just before Ratis appends it; says whether it may
+     * @param admission evaluated just before Ratis appends the part; returns whether it may
      */
     record Write(ByteString data, BooleanSupplier admission) implements Message {
 

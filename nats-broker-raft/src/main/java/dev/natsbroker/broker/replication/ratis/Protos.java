@@ -16,7 +16,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
-/** Entries and marks as Ratis has them, and back, without copying data. */
+/** Converts entries and log positions to and from Ratis's protobuf types, without copying data. */
 final class Protos {
 
     private Protos() {}
@@ -42,11 +42,11 @@ final class Protos {
             return proto.setConfigurationEntry(RaftConfigurationProto.parseFrom(data))
                     .build();
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("entry " + entry.index() + " does not name members", e);
+            throw new IllegalArgumentException("entry " + entry.index() + " is not a configuration entry", e);
         }
     }
 
-    /** An entry with a configuration that is not a joint one. */
+    /** An entry with a non-joint configuration. */
     static Entry membersEntry(LogPosition place, List<RaftPeerId> members) {
         var configuration = RaftConfigurationProto.newBuilder();
         members.forEach(member -> configuration.addPeers(Peers.peerOf(member).getRaftPeerProto()));
@@ -75,7 +75,7 @@ final class Protos {
                 proto.getTerm(), proto.getIndex(), (int) part.getCallId(), Unwrapper.arrayOf(part.getLogData()));
     }
 
-    /** Being written to is the only way to get at the array that a {@link ByteString} wraps. */
+    /** Obtains the array that a {@link ByteString} wraps, which it exposes only to an output that it writes to. */
     private static final class Unwrapper extends ByteOutput {
         private ByteBuffer seen = ByteBuffer.allocate(0);
 

@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
 /** One run of a Ratis server on an open log: connects it with the transport, the log and the owner. Owned by the worker. */
 final class RaftNode implements PeerRpc.Sender {
 
-    /** Learns on the worker why a node has ended, and closes it. */
+    /** Is notified on the worker why a node has stopped, and closes it. */
     interface Owner {
 
         void failed(Throwable cause);
 
-        /** @param base where the log shall go on; null to keep it */
+        /** @param base where the log is to continue; null to keep the log */
         void restart(@Nullable LogBase base);
     }
 
@@ -144,8 +144,8 @@ final class RaftNode implements PeerRpc.Sender {
     }
 
     /**
-     * Ratis shuts down when it stands for election and finds that it is no member, but this replica has to vote and to ask for its admission.
-     * So one that knows it stands for nothing. One that became a candidate meanwhile would stay so, without an election.
+     * Ratis shuts down when it stands for election and finds that it is not a member, but this replica must still vote and request admission.
+     * So a known non-member does not stand. One that became a candidate meanwhile would remain one, without an election.
      */
     private boolean isFitToGoOn() throws IOException {
         boolean isMember = ratis.isMember();
@@ -170,7 +170,8 @@ final class RaftNode implements PeerRpc.Sender {
 
     private void review() throws IOException {
         leaderRole.review();
-        // Neither can disturb a leader: the second one stands once, for the earliest term that has any.
+        // Neither case can disrupt a leader: the first leader stands only once, for the earliest term that can have a
+        // leader.
         boolean needsNoTimeout = ratis.isAlone() || (isFirstLeader() && BootstrapEntry.isUntouched(store));
         if (needsNoTimeout && group.isEligible && ratis.info().isFollower()) {
             ratis.startElection(StartLeaderElectionRequestProto.newBuilder()
@@ -184,7 +185,7 @@ final class RaftNode implements PeerRpc.Sender {
         return group.host.name().equals(group.membership.firstLeader());
     }
 
-    // What follows is for any thread.
+    // The following methods are for any thread.
 
     @Override
     public LogAppender newAppender(LeaderState leader, FollowerInfo follower) {
@@ -222,7 +223,7 @@ final class RaftNode implements PeerRpc.Sender {
         return ratis.info().isLeader() && left > 0 ? Duration.ofNanos(left) : Duration.ZERO;
     }
 
-    /** The name of the server that leads, if it has been heard of lately. */
+    /** The name of the leader, if it has made contact recently. */
     @Nullable
     String leader() {
         if (ratis.info().isLeader()) {

@@ -8,11 +8,15 @@ import dev.natsbroker.broker.replication.PeerNetwork;
 import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.io.IOException;
 
-/** Opens replicas that agree by Apache Ratis. They share nothing but the network. Thread-safe. */
+/** Opens replicas that reach consensus with Apache Ratis. They share only the network. Thread-safe. */
 public final class RatisConsensus implements Consensus {
     private final Host host;
 
-    /** @param disk holds the logs; Ratis makes a folder of its own in each group's directory on the real one */
+    /**
+     * Creates the consensus of one server.
+     *
+     * @param disk holds the logs; Ratis creates its own subdirectory in each group's directory on the real file system
+     */
     public RatisConsensus(String serverName, PeerNetwork network, OperatorLog log, Tuning tuning, Disk disk) {
         RatisLogging.quieten();
         this.host = new Host(serverName, network, log, tuning, disk);
@@ -32,6 +36,6 @@ public final class RatisConsensus implements Consensus {
 
     @Override
     public void close() {
-        // Each replica has ended its own threads.
+        // Each replica has stopped its own threads.
     }
 }

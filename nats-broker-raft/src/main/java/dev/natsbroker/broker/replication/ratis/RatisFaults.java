@@ -12,8 +12,9 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Gets round three faults with which Ratis 3.3.0 elects no leader although a majority runs. None decides a vote: Ratis
- * still compares terms and logs, and gives one vote a term. {@code RatisFaultsTest} shows them, and fails once Ratis has mended one.
+ * Works around three bugs that keep Ratis 3.3.0 from electing a leader although a majority is running. No workaround decides a vote: Ratis
+ * still compares terms and logs, and grants one vote per term. {@code RatisFaultsTest} reproduces the bugs, and fails once Ratis has fixed
+ * one.
  */
 final class RatisFaults {
 
@@ -36,8 +37,8 @@ final class RatisFaults {
     }
 
     /**
-     * A follower takes a pre-vote that it grants for a sign of its leader's life. While a candidate tries that cannot win, it then rejects a
-     * better one, and does not stand itself. This puts its election timer back.
+     * A follower treats a pre-vote that it grants as a sign that its leader is alive. While a candidate that cannot win keeps trying, the
+     * follower then rejects a better one and does not stand itself. This restores its election timer.
      */
     RequestVoteReplyProto requestPreVote(RequestVoteRequestProto request) throws IOException {
         Object role = PrivateMember.ROLE.get(ratis.division());
@@ -54,8 +55,8 @@ final class RatisFaults {
     }
 
     /**
-     * A voter rejects a candidate whose admission it has missed, which Raft says it must not. This adds the candidate to its members, in memory.
-     * The voter must not ask for votes before {@link #forgetCandidate}: it would count them by these members.
+     * A voter rejects a candidate whose admission it has missed, which Raft says it must not. This adds the candidate to its members, in
+     * memory. The voter must not request votes before {@link #forgetCandidate}: it would count them by these members.
      */
     void acceptCandidate(RaftPeerId candidate) {
         List<RaftPeerId> members = new ArrayList<>(ratis.members());

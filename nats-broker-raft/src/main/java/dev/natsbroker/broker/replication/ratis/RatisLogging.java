@@ -4,7 +4,7 @@ import java.lang.reflect.Method;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ratis writes hundreds of lines for each start and election. What an operator has to know goes to the server's log instead. */
+/** Silences Ratis, which logs hundreds of lines for each start and election. What operators need goes to the server's log instead. */
 final class RatisLogging {
 
     private RatisLogging() {}
@@ -21,7 +21,7 @@ final class RatisLogging {
                         .invoke(logger, level.getField("OFF").get(null));
             }
         } catch (ReflectiveOperationException anotherLibrary) {
-            // Its own configuration decides.
+            // The logging backend's own configuration applies.
         }
     }
 }

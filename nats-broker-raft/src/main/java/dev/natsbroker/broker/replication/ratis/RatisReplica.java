@@ -14,9 +14,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A replica as its owner sees it: passes each call to the thread and the node that it is for. Thread-safe. */
+/** The owner's facade of a replica: dispatches each call to the right thread and node. Thread-safe. */
 final class RatisReplica implements ReplicatedLog {
-    /** Ends a hand-over whose node has ended meanwhile. */
+    /** Times out a leadership transfer whose node has stopped meanwhile. */
     private static final int TRANSFER_TICKS_MAX = 50;
 
     private final GroupContext group;
@@ -79,7 +79,8 @@ final class RatisReplica implements ReplicatedLog {
             }
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
             if (e instanceof IOException && node != null) {
-                node.tasks.fail(new IOException(e.getMessage(), e)); // the next opening finds out whether it is damage
+                // The next open determines whether the log is damaged.
+                node.tasks.fail(new IOException(e.getMessage(), e));
             }
             piece.completeExceptionally(e);
         }
@@ -105,8 +106,8 @@ final class RatisReplica implements ReplicatedLog {
     private void forget(RaftNode node) {
         try {
             node.store().forget(group.dispensable(), group.host.tuning().tailBytes());
-            // The tail is for members that lack it, and for a repair from an older checkpoint than this one.
-            // If neither can occur, its files are the cheapest place for the next entries.
+            // The tail is retained for lagging members, and for a repair from an older checkpoint than this one. If
+            // neither can occur, its files are best recycled for the next entries.
             node.store().forget(Math.min(group.dispensable(), node.progress.oldestCheckpoint()), 0);
         } catch (IOException | RuntimeException e) {
             node.tasks.fail(e);

@@ -29,7 +29,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.statemachine.StateMachine;
 import org.jspecify.annotations.Nullable;
 
-/** A Ratis server with one group, and all that is asked of it by its public API. Thread-safe. */
+/** Wraps a Ratis server with one group, and all calls to its public API. Thread-safe. */
 final class RatisServer {
 
     private final RaftPeerId self;
@@ -53,7 +53,7 @@ final class RatisServer {
                 .setThreadGroup(Thread.currentThread().getThreadGroup())
                 .build();
         this.division = server.getDivision(groupId);
-        // The server would pass each write to its only group on another thread, and wait for that.
+        // The server would hand each write to its only group on another thread, and wait for it.
         this.writes = division instanceof RaftClientAsynchronousProtocol direct ? direct : server;
     }
 
@@ -82,7 +82,7 @@ final class RatisServer {
         return Peers.idsOf(division.getRaftConf().getCurrentPeers());
     }
 
-    /** The old members of a joint configuration; else none. */
+    /** The old members of a joint configuration; otherwise none. */
     List<RaftPeerId> previousMembers() {
         return Peers.idsOf(division.getRaftConf().getPreviousPeers());
     }
@@ -115,7 +115,7 @@ final class RatisServer {
         return server.requestVote(request);
     }
 
-    /** Begins an election without a pre-vote. */
+    /** Starts an election without a pre-vote. */
     void startElection(StartLeaderElectionRequestProto request) throws IOException {
         server.startLeaderElection(request);
     }
@@ -129,7 +129,7 @@ final class RatisServer {
     }
 
     /**
-     * Fails with the reason unless the leadership has passed within the timeout.
+     * Fails with the reason unless the leadership is transferred within the timeout.
      *
      * @param successor null to step down without one
      */

@@ -13,20 +13,20 @@ import org.apache.ratis.server.storage.StorageImplUtils;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** How Ratis is set up for one group. */
+/** The Ratis configuration for one group. */
 final class RatisSettings {
-    /** Also for how long after it has heard its leader a follower rejects pre-votes. */
+    /** Also the time for which a follower rejects pre-votes after hearing from its leader. */
     static final int ELECTION_TICKS_MIN = 9;
 
     static final int ELECTION_TICKS_MAX = 12;
 
-    /** The timeout of the server that stands before the others when all start together. */
+    /** The election timeout of the preferred first leader, when all servers start together. */
     static final int FIRST_ELECTION_TICKS = 8;
 
-    /** Clocks do not run at the same rate, and a follower of version 0.2.0 rejects pre-votes for no longer than this. */
+    /** Allows for clock drift; also, a follower of version 0.2.0 rejects pre-votes for no longer than this. */
     static final int LEASE_TICKS = 6;
 
-    /** The owner bounds what is unconfirmed, and a block that Ratis rejects waits for the next tick. */
+    /** The owner already limits unconfirmed blocks, and a block that Ratis rejects waits for the next tick. */
     private static final int PENDING_WRITES_MAX = 1 << 20;
 
     private static final SizeInBytes PENDING_BYTES_MAX = SizeInBytes.valueOf(1L << 40);
@@ -44,7 +44,7 @@ final class RatisSettings {
                 properties, List.of(scratch(directory).toFile()));
         setTimeouts(properties, tuning, isFirstLeader);
         setWrites(properties);
-        RaftServerConfigKeys.ThreadPool.setServerSize(properties, 1); // replies leave in their order
+        RaftServerConfigKeys.ThreadPool.setServerSize(properties, 1); // keeps replies in order
         RaftServerConfigKeys.setStagingTimeout(properties, ticks(tuning, SILENT_NEWCOMER_TICKS));
         RaftServerConfigKeys.setStagingCatchupGap(properties, NEWCOMER_LAG_MAX);
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false); // would be a second sync for each commit
@@ -60,11 +60,11 @@ final class RatisSettings {
             RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, ticks(tuning, FIRST_ELECTION_TICKS));
         }
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, ticks(tuning, ELECTION_TICKS_MAX));
-        // A process that was suspended goes on.
+        // A process that was suspended keeps running.
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(Integer.MAX_VALUE, TimeUnit.SECONDS));
     }
 
-    /** No write is repeated under its id and nobody reads through Ratis, so its caches for both keep nothing. */
+    /** No write is retried under its id and nothing reads through Ratis, so its caches for both are disabled. */
     private static void setWrites(RaftProperties properties) {
         RaftServerConfigKeys.Write.setElementLimit(properties, PENDING_WRITES_MAX);
         RaftServerConfigKeys.Write.setByteLimit(properties, PENDING_BYTES_MAX);
@@ -72,7 +72,7 @@ final class RatisSettings {
         RaftServerConfigKeys.Read.ReadAfterWriteConsistent.setWriteIndexCacheExpiryTime(properties, TimeDuration.ZERO);
     }
 
-    /** Ratis insists on writing down the members. That file has no checksum and the log knows them, so it is never read. */
+    /** Ratis always persists the configuration. That file has no checksum and the log holds the members, so it is never read. */
     static RaftStorage emptyStorage(Path directory) throws IOException {
         RaftStorage storage = StorageImplUtils.newRaftStorage(
                 scratch(directory).toFile(),

@@ -8,8 +8,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
 /**
- * Does the work of a replica, one task at a time. Waking a thread costs more than most tasks do, so a task that cannot block runs on its
- * caller's thread if nothing else runs or waits. Thread-safe.
+ * Runs the tasks of a replica, one at a time. Waking a thread costs more than most tasks do, so a task that cannot block runs on its caller's
+ * thread if nothing else runs or waits. Thread-safe.
  */
 final class ReplicaExecutor implements Executor {
     private final ScheduledThreadPoolExecutor thread;
@@ -34,7 +34,7 @@ final class ReplicaExecutor implements Executor {
         thread.schedule(() -> inTurn(task), nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** @param isQuick asked in the task's turn: whether it is sure not to block */
+    /** @param isQuick evaluated when the task is due: whether it is guaranteed not to block */
     void execute(BooleanSupplier isQuick, Runnable task) {
         if (!turn.isHeldByCurrentThread() && turn.tryLock()) {
             try {

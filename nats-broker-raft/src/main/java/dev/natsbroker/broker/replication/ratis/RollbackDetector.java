@@ -11,14 +11,15 @@ import java.util.function.Consumer;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * Finds old copies of a disk, which have forgotten what they acknowledged and must not vote. Each packet says which {@linkplain Generations
- * generation} its sender has, and which one it remembers of the receiver. Owned by the worker; any thread may send and receive.
+ * Detects replicas that run on an old copy of their disk, which have lost acknowledged data and must not vote. Each packet carries the
+ * {@linkplain Generations generation} of its sender, and the last one that the sender has seen from the receiver. Owned by the worker; any
+ * thread may send and receive.
  */
 final class RollbackDetector {
     private static final int BUSY_TICKS = 10;
     private static final int IDLE_TICKS = 600;
 
-    /** For so long after its start a replica waits for the word of all members, before it takes part in an election without it. */
+    /** How long a starting replica waits to hear from all members before it takes part in an election anyway. */
     private static final int HEARING_TICKS = 10;
 
     private final GroupContext group;
@@ -44,12 +45,12 @@ final class RollbackDetector {
         this.generations = store.generations();
     }
 
-    /** Needed before the first packet. */
+    /** Must be called before the first packet. */
     void members(List<RaftPeerId> present) {
         members = present;
     }
 
-    /** Without a leader the generation stands still: an old copy that runs alone must not catch up with what the others remember. */
+    /** Without a leader the generation does not advance: an old copy that runs alone must not catch up with what the others remember. */
     void tick(boolean hasLeader) {
         long tick = ticks;
         ticks = tick + 1;
@@ -68,7 +69,7 @@ final class RollbackDetector {
         tasks.execute(this::announce);
     }
 
-    /** Followers send each other nothing else. */
+    /** Followers exchange no other packets. */
     private void announce() {
         members.forEach(this::tell);
     }
@@ -80,21 +81,24 @@ final class RollbackDetector {
         }
     }
 
-    /** Whether it has heard all members, or waited for them. Before that it must not vote: a member that knows better must not be outrun by one that does not. */
+    /**
+     * Whether all members have been heard from, or the wait has timed out. Until then the replica must not vote: a member that can detect the
+     * rollback must not be overtaken by one that cannot.
+     */
     boolean hasHeardMembers() {
         return ticks > HEARING_TICKS
                 || members.stream().allMatch(member -> heard.contains(member) || member.equals(self));
     }
 
     /**
-     * The stamp of a packet to {@code member}. With two members an old copy does no harm, because each commit and each election needs the other
-     * one. That one could not admit it again either, so it keeps quiet.
+     * The stamp of a packet to {@code member}. With two members an old copy does no harm, because each commit and each election needs the
+     * other member. That member could not readmit it either, so it does not report the rollback.
      */
     GenerationStamp stampFor(RaftPeerId member) {
         return new GenerationStamp(generations.own(), members.size() > 2 ? generations.of(member.toString()) : 0);
     }
 
-    /** Checks and notes the stamp of a packet, before its content has any effect. */
+    /** Checks and records the stamp of a packet, before its content has any effect. */
     void received(RaftPeerId from, GenerationStamp stamp) throws DamagedLogException {
         if (stamp.receiver() > generations.own()) {
             throw new DamagedLogException("the log in " + group.membership.directory()
@@ -105,7 +109,7 @@ final class RollbackDetector {
             heard.add(from);
         }
         if (members.size() == 2 && stamp.sender() < generations.of(from.toString())) {
-            // A copy that has caught up must not be accused when a third member joins.
+            // A copy that has caught up must not be reported as rolled back when a third member joins.
             generations.forget(from.toString());
         }
         if (generations.heard(from.toString(), stamp.sender())) {

@@ -28,8 +28,8 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link LogStore} as the log of Ratis. Its own log cannot tell a torn tail from damage, keeps votes without a checksum, syncs no directories,
- * writes each file twice, and holds objects for all entries. Thread-safe.
+ * Adapts a {@link LogStore} as Ratis's log. Ratis's own log cannot distinguish a torn tail from corruption, stores votes without a checksum,
+ * syncs no directories, writes each file twice, and holds objects for all entries. Thread-safe.
  */
 final class StoredRaftLog extends RaftLogBase {
     private static final int APPLY_BATCH_BYTES = 256 << 10;
@@ -41,12 +41,12 @@ final class StoredRaftLog extends RaftLogBase {
     private final NodeTasks tasks;
     private final Runnable onLeaderCommit;
 
-    /** The writes of this server until Ratis has applied them, which is when it ends their requests. */
+    /** The writes of this server until Ratis has applied them, which is when it completes their requests. */
     private final Map<Long, LogEntryProto> ownWrites = new ConcurrentHashMap<>();
 
     private final AtomicLong ownBytes = new AtomicLong();
 
-    /** Takes the log for committed as far as {@code events} do. */
+    /** Takes the initial commit index from {@code events}. */
     StoredRaftLog(
             RaftServer.Division division,
             LogStore store,
@@ -68,8 +68,8 @@ final class StoredRaftLog extends RaftLogBase {
     }
 
     /**
-     * The owner hears of a commit from here. The result only decides whether Ratis wakes its thread that applies entries, which looks every
-     * 100 ms anyway. It is woken for a configuration, and to release the memory of writes, so that small blocks are applied in batches.
+     * Notifies the owner of a commit. The result only decides whether Ratis wakes its apply thread, which polls every 100 ms anyway. It is
+     * woken for a configuration, and to release the memory of writes, so that small blocks are applied in batches.
      */
     @Override
     public boolean updateCommitIndex(long majorityIndex, long currentTerm, boolean isLeader) {
@@ -84,7 +84,7 @@ final class StoredRaftLog extends RaftLogBase {
         return ownBytes.get() >= APPLY_BATCH_BYTES || store.logIndex().members().higherKey(before) != null;
     }
 
-    /** Entries that are here already may still be on their way to the device, so the answer waits for them, too. */
+    /** Entries that are already present may not be durable yet, so the reply waits for them too. */
     @Override
     protected List<CompletableFuture<Long>> appendImpl(List<LogEntryProto> entries) {
         for (LogEntryProto proto : entries) {
@@ -95,12 +95,16 @@ final class StoredRaftLog extends RaftLogBase {
             }
         }
         long last = entries.get(entries.size() - 1).getIndex();
-        // Ratis has dropped the members of all later entries, even if the request was a repetition and these stay.
+        // Ratis has dropped the configurations of all later entries, even if the request was a duplicate and the
+        // entries remain.
         store.logIndex().members().tailMap(last, false).values().forEach(plug::addConfiguration);
         return List.of(syncer.whenDurable(last));
     }
 
-    /** A leader's entry. Ratis learns by {@link #getFlushIndex} when it is durable, and would close the log if a later leader dropped it before. */
+    /**
+     * Appends a leader's entry. Ratis learns by {@link #getFlushIndex} when it is durable, and would close the log if a later leader dropped
+     * it before.
+     */
     @Override
     protected CompletableFuture<Long> appendEntryImpl(LogEntryProto entry, @Nullable TransactionContext context) {
         if (entry.hasStateMachineLogEntry()) {
@@ -151,7 +155,7 @@ final class StoredRaftLog extends RaftLogBase {
         return own;
     }
 
-    /** Ratis looks among the entries that it commits only for those that name members. */
+    /** Ratis scans the entries that it commits only for configurations. */
     @Override
     public LogEntryHeader[] getEntries(long startIndex, long endIndex) {
         List<LogEntryHeader> headers = new ArrayList<>();
@@ -225,7 +229,7 @@ final class StoredRaftLog extends RaftLogBase {
 
     @Override
     protected CompletableFuture<Long> purgeImpl(long index) {
-        throw new UnsupportedOperationException("The store forgets after the owner's checkpoints");
+        throw new UnsupportedOperationException("The store compacts after the owner's checkpoints");
     }
 
     @Override

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 
-/** The thread that makes entries durable; while it waits for the device, the next ones gather. Thread-safe. */
+/** The thread that makes entries durable. Entries that arrive during one fsync are batched for the next. Thread-safe. */
 final class Syncer {
     private static final int SETTLE_TICKS = 10;
     private static final int STALL_TICKS = 10;
@@ -50,7 +50,7 @@ final class Syncer {
         return waiter.durable();
     }
 
-    /** The entries from {@code index} on are dropped: those that come in their place must not be taken for them. */
+    /** Called when the log is truncated from {@code index} on, so that the replacement entries are not mistaken for the dropped ones. */
     void dropFrom(long index) {
         for (Waiter waiter : waiters) {
             if (waiter.index() >= index) {
@@ -59,7 +59,7 @@ final class Syncer {
         }
     }
 
-    /** Whether the device has not answered for so long that another server should lead. */
+    /** Whether the disk has been unresponsive for so long that another server should lead. */
     boolean isStalled() {
         return isBusy && System.nanoTime() - busySinceNanos > group.nanos(STALL_TICKS);
     }

@@ -3,18 +3,19 @@ package dev.natsbroker.broker.replication.ratis;
 import java.time.Duration;
 
 /**
- * Sizes and time-outs of replicated logs.
+ * Sizes and timeouts of replicated logs.
  *
- * @param tick the unit of all time-outs: a heartbeat after 2, an election timeout of 9 to 12 that Ratis looks at as often, the end of a leader without quorum after 15
- * @param segmentBytes after how many bytes a log begins its next file
- * @param tailBytes how much log is kept before a checkpoint for a replica that lacks it, so that a short absence needs no copy
+ * @param tick the unit of all timeouts: a heartbeat after 2, an election timeout of 9 to 12 that Ratis checks at the same interval, and the
+ *     step-down of a leader without quorum after 15
+ * @param segmentBytes the size at which a log starts a new segment
+ * @param tailBytes how much log is retained before a checkpoint for a lagging replica, so that a short outage needs no copy
  */
 public record Tuning(Duration tick, int segmentBytes, long tailBytes) {
 
-    /** What a server uses. */
+    /** The production values. */
     public static final Tuning DEFAULT = new Tuning(Duration.ofMillis(100), 8 << 20, 128 << 20);
 
-    /** The same with a tick that makes the election timeout about {@code timeout}. */
+    /** Returns a copy whose tick gives an election timeout of about {@code timeout}. */
     public Tuning withElectionTimeout(Duration timeout) {
         return new Tuning(timeout.dividedBy(10), segmentBytes, tailBytes);
     }

@@ -14,15 +14,16 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/** Carries a candidate's requests for votes, for each of which a thread of Ratis waits, and passes the replies on as they are. Thread-safe. */
+/** Sends a candidate's vote requests, each of which blocks a Ratis thread, and returns the replies unchanged. Thread-safe. */
 final class VoteRequests {
 
     /** Ratis waits for the end of an election before it follows a leader, so that end has to be noticed soon. */
     private static final int POLLS_A_TICK = 10;
 
     /**
-     * Less than any round. Ratis repeats a round that has timed out, and for a transfer it does so without a pre-vote: a candidate that is cut
-     * off would raise its term again and again, and depose the leader on its return. After a round that has failed, it follows.
+     * Shorter than any election round. Ratis repeats a round that has timed out, and for a transfer it does so without a pre-vote: a
+     * partitioned candidate would raise its term again and again, and depose the leader on its return. After a failed round, it becomes a
+     * follower.
      */
     private static final int VOTE_TICKS = RatisSettings.FIRST_ELECTION_TICKS - 1;
 
@@ -32,7 +33,7 @@ final class VoteRequests {
     private final ElectionGate gate;
     private final Map<Long, BlockingQueue<RequestVoteReplyProto>> open = new ConcurrentHashMap<>();
 
-    /** Ratis counts from 0 in each process, so that a late reply could pass for a new one. */
+    /** Ratis counts from 0 in each process, so that a late reply could be mistaken for a new one. */
     private final AtomicLong calls = new AtomicLong(ThreadLocalRandom.current().nextLong());
 
     private volatile boolean wasToldToShutDown;
@@ -60,7 +61,7 @@ final class VoteRequests {
         }
     }
 
-    /** Asks again and again, less and less often, because the voter may just be starting. */
+    /** Retries with backoff, because the voter may just be starting. */
     private RequestVoteReplyProto await(RequestVoteRequestProto request, BlockingQueue<RequestVoteReplyProto> replies)
             throws IOException, InterruptedException {
         RaftPeerId voter = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
@@ -84,7 +85,7 @@ final class VoteRequests {
         return ratis.info().isAlive() && ratis.info().isCandidate() && !gate.isSuspended();
     }
 
-    /** Whether a leader has replied that this replica is no member, on which Ratis shuts down. */
+    /** Whether a leader has replied that this replica is not a member, which makes Ratis shut down. */
     boolean wasToldToShutDown() {
         return wasToldToShutDown;
     }

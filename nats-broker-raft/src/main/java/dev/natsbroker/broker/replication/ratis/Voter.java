@@ -10,7 +10,7 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/** Passes other members' requests about elections to Ratis. Owned by the worker. */
+/** Passes other members' election requests to Ratis. Owned by the worker. */
 final class Voter {
 
     private final RatisServer ratis;
@@ -41,7 +41,7 @@ final class Voter {
             return;
         }
         gate.suspend(true);
-        if (cannotWin()) { // or else the candidate's next request finds it so
+        if (cannotWin()) { // otherwise this is checked again on the candidate's next request
             faults.acceptCandidate(candidate);
             try {
                 reply(candidate, request);
@@ -72,19 +72,19 @@ final class Voter {
                 && !progress.hearsLeader();
     }
 
-    /** While the gate is suspended: no election of this replica is under way that has votes, or may get some. */
+    /** While the gate is suspended: whether this replica has no election in progress that has votes or may still get some. */
     private boolean cannotWin() {
         return ratis.info().isFollower() || !ratis.isMember();
     }
 
-    /** An election that may have begun with a provisional member has to be over before this replica asks for votes again. */
+    /** An election that may have begun with a provisional member has to be over before this replica requests votes again. */
     void tick() {
         if (gate.isSuspended() && !(ratis.info().isCandidate() && ratis.isMember())) {
             gate.suspend(false);
         }
     }
 
-    /** The leader transfers its leadership to this replica. */
+    /** Handles a leadership transfer to this replica. */
     void takeOver(RaftPeerId leader, StartLeaderElectionRequestProto request) throws IOException {
         if (gate.mayAskForVotes()
                 && ratis.isMember()
